@@ -104,7 +104,7 @@ enum JoinCommands {
   private static let status = Command("status", "Show this host's role and status in its cluster", options: [.json]) {
     arguments in
     let state = V1.ClusterPlace(try await APIClient(arguments).call("GET", "/v1/cluster"))
-    try Output.write(state.json, arguments, or: sentence(state) + "\n")
+    try Output.write(state.json, arguments, or: statusLine(state) + "\n")
     return state.connected == false ? 1 : 0
   }
 
@@ -190,7 +190,7 @@ enum JoinCommands {
     return 0
   }
 
-  private static func sentence(_ state: V1.ClusterPlace) -> String {
+  private static func statusLine(_ state: V1.ClusterPlace) -> String {
     guard state.clustered else { return "a standalone node" }
     let start = "node \(state.node ?? ""), \(state.role)"
     guard state.role != "leader" else { return start }
@@ -199,6 +199,7 @@ enum JoinCommands {
       : "\(start), not connected: \(Readable.whole(state.problem ?? "it is connecting"))"
   }
 
+  /// Polls the restarting daemon until it answers with a cluster state that satisfies `isDone`.
   private static func waitForRestart(
     _ client: APIClient, _ deadline: ContinuousClock.Instant, until isDone: (V1.ClusterPlace) -> Bool
   ) async throws {
@@ -206,10 +207,11 @@ enum JoinCommands {
       guard let state = try? V1.ClusterPlace(await client.call("GET", "/v1/cluster")) else {
         return (false, "the daemon has not responded since its restart; see its log")
       }
-      return (isDone(state), sentence(state))
+      return (isDone(state), statusLine(state))
     }
   }
 
+  /// Parses the `--label KEY=VALUE` options into a JSON object.
   private static func labels(_ arguments: ParsedArguments) throws(UsageError) -> JSON {
     var labels: JSONObject = [:]
     for word in arguments.all("label") {

@@ -12,7 +12,7 @@ enum PlacementCommands {
   private static let name = Operand("NAME", "node name", completion: .dynamic("kind:nodes"))
 
   private static let cordon = Command("cordon", "Mark a node as unschedulable", operands: [name]) { arguments in
-    try await change(arguments, "cordoned") { $0.spec.cordoned = true }
+    try await editNode(arguments, "cordoned") { $0.spec.cordoned = true }
   }
 
   private static let uncordon = Command(
@@ -20,7 +20,7 @@ enum PlacementCommands {
     discussion: "Workloads that have moved to other nodes do not move back until you run `aether node spread`.",
     operands: [name]
   ) { arguments in
-    try await change(arguments, "uncordoned") { node in
+    try await editNode(arguments, "uncordoned") { node in
       node.spec.cordoned = false
       node.spec.drain = false
     }
@@ -35,9 +35,10 @@ enum PlacementCommands {
     ], operands: [name]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
-    _ = try await change(arguments, "is draining") { $0.spec.drain = true }
+    _ = try await editNode(arguments, "is draining") { $0.spec.drain = true }
     guard !arguments.flag("no-wait") else { return 0 }
-    var (said, saidAt) = ("", ContinuousClock.now)
+    var lastPrinted = ""
+    var lastPrintedAt = ContinuousClock.now
     try await Waiting.poll(deadline) {
       let node = Fetched<V1.Node>(answer: try await client.resource(path(arguments)))
       guard node.spec.drain else { throw APIError(.conflict, "the drain was cancelled") }
@@ -46,9 +47,10 @@ enum PlacementCommands {
       let isAway = status.phase == "Unreachable"
       let why = status.message ?? (isAway ? "the node is unreachable" : nil)
       let state = "\(left) left" + (why.map { "; \(Readable.whole($0))" } ?? "")
-      if state != said, saidAt + .seconds(1) < .now {
+      if state != lastPrinted, lastPrintedAt + .seconds(1) < .now {
         Output.error(state)
-        (said, saidAt) = (state, .now)
+        lastPrinted = state
+        lastPrintedAt = .now
       }
       return (node.isObserved && (status.phase == "Drained" || isAway && left == 0), state)
     }
@@ -78,10 +80,10 @@ enum PlacementCommands {
     for item in items { table.add([item.owner, item.name, item.node].map(Readable.whole)) }
     try Output.write(answer.json, arguments, or: items.isEmpty ? "no replica has a better node\n" : table.text)
     guard !items.isEmpty, !arguments.flag("dry-run"), !arguments.flag("no-wait") else { return 0 }
-    var said = items.count
+    var lastPrinted = items.count
     try await Waiting.poll(deadline) {
       let left = try await spread(isDryRun: true).items.count(where: \.leaving)
-      if exchange(&said, with: left) != left, left > 0 { Output.error("\(left) left") }
+      if exchange(&lastPrinted, with: left) != left, left > 0 { Output.error("\(left) left") }
       if left > 0 { try await Task.sleep(for: .seconds(1)) }
       return (left == 0, "\(left) replicas wait for their replacements")
     }
@@ -93,7 +95,7 @@ enum PlacementCommands {
     "label", "Set or remove node labels, which workloads use to select nodes",
     operands: [name, Operand("LABEL", "KEY=VALUE, or KEY- to remove it", .atLeastOne)]
   ) { arguments in
-    try await change(arguments, "labelled") { node in
+    try await editNode(arguments, "labelled") { node in
       var labelled = node.untyped
       for word in arguments.allOperands("LABEL") {
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -119,7 +121,7 @@ enum PlacementCommands {
       """,
     operands: [name, Operand("TAINT", "KEY[=VALUE][:EFFECT], or KEY- to remove it", .atLeastOne)]
   ) { arguments in
-    try await change(
+    try await editNode(
       arguments, arguments.allOperands("TAINT").allSatisfy { $0.hasSuffix("-") } ? "untainted" : "tainted"
     ) { node in
       var taints = node.spec.taints
@@ -146,8 +148,9 @@ enum PlacementCommands {
     "/v1/nodes/" + APIClient.segment(arguments.operand("NAME") ?? "")
   }
 
-  /// Reads the node, changes it, and writes it back unless somebody else has written in between.
-  private static func change(
+  /// Reads the node, applies `edit`, writes it back and prints "node NAME RESULT". It starts over if somebody else has
+  /// written in between.
+  private static func editNode(
     _ arguments: ParsedArguments, _ result: String, _ edit: (inout Fetched<V1.Node>) throws -> Void
   ) async throws -> Int32 {
     let client = try APIClient(arguments)

@@ -4,15 +4,15 @@ import Model
 
 /// Resources that must be on one node: each is inside another one of them, or tied to one.
 struct Group: Sendable {
-  /// Outer ones first.
+  /// The workloads of the group, outer ones first.
   var members: [Workload]
-  /// Their own, and those of the pods that made them. All must be met.
+  /// The placements of the members and of the pods that made them. All must be met.
   var placements: [Placement]
   /// Whether the members with data all agree to go on without it, and none asks to wait.
   var movesOnLoss: Bool
-  /// The sets that it is spread among, each with the label that tells domains apart.
+  /// The sets that the group is spread among, each with the node label that tells domains apart.
   var spreads: [(set: ResourceKey, label: String?)]
-  /// It has all members of its networks, also of those that may span nodes.
+  /// Whether the group has all members of its networks, including networks that may span nodes.
   var isWhole = false
   /// The members whose `onNodeLoss` is `wait`, also by default.
   var waiting: Set<ResourceKey> = []
@@ -34,7 +34,7 @@ struct Group: Sendable {
       + "those files, \(change) on \(pin.member.origin)"
   }
 
-  /// Like ``pinAdvice``, for a group whose node will not return.
+  /// The end of a message that says how to go on when the group's node will not return. See ``pinAdvice``.
   var removalAdvice: String {
     let waiters = members.filter { waiting.contains($0.key) }
     guard let waiter = waiters.first(where: \.needs.keepsData) ?? (pinned.isEmpty ? waiters.first : nil) else {
@@ -57,81 +57,88 @@ struct Inventory: Sendable {
   private(set) var nodes: [String: Candidate] = [:]
   /// The workloads with an edge to a resource.
   private var referrers: [ResourceKey: Set<ResourceKey>] = [:]
-  private var made: [ResourceKey: Set<ResourceKey>] = [:]
-  private var inherited: [ResourceKey: Placement] = [:]
+  /// The workloads that each maker, such as a pod or deployment, has created.
+  private var workloadsByMaker: [ResourceKey: Set<ResourceKey>] = [:]
+  /// The placement of each maker, which its workloads inherit.
+  private var placementsByMaker: [ResourceKey: Placement] = [:]
   /// Pods and deployments whose replicas must not run twice, and that are not being deleted.
   private var waiting: Set<ResourceKey> = []
   /// For each set that is spread, the number of its members on each node.
   private var spread: [ResourceKey: [String: Int]] = [:]
   /// Pods and deployments that replace a replica that is leaving.
   private var replacing: Set<ResourceKey> = []
-  /// Those that exist, and are not being deleted.
+  /// The resources that run on no node, such as pods and deployments, and that exist and are not being deleted.
   private var makers: Set<ResourceKey> = []
-  private var spans = NetworkTopology()
+  private var topology = NetworkTopology()
 
   init(_ kinds: KindRegistry) { self.kinds = kinds }
 
+  /// Adds or replaces a workload, or removes it if `workload` is `nil`.
   mutating func set(_ workload: Workload?, for key: ResourceKey) {
     let old = workloads[key]
     if let old { count(old, -1) }
     workloads[key] = workload
     if let workload { count(workload, 1) }
-    if let workload, old?.uid == workload.uid, old?.networks != workload.networks { spans.noteJoin(of: workload) }
-    spans.forgetHealedPartitions()
+    if let workload, old?.uid == workload.uid, old?.networks != workload.networks { topology.noteJoin(of: workload) }
+    topology.forgetHealedPartitions()
   }
 
+  /// Records what a node offers. With `nil` the node is forgotten, unless workloads are still placed on it.
   mutating func set(_ offer: Candidate.Offer?, ofNode name: String) {
     nodes[name, default: Candidate(name: name)].offer = offer
-    spans.peers[name] = offer?.peers.isEmpty == false ? offer?.peers : nil
-    if offer?.canTunnel == false { spans.isolated.insert(name) } else { spans.isolated.remove(name) }
+    topology.peers[name] = offer?.peers.isEmpty == false ? offer?.peers : nil
+    if offer?.canTunnel == false { topology.isolated.insert(name) } else { topology.isolated.remove(name) }
     if offer == nil, nodes[name]?.residents.isEmpty == true { nodes[name] = nil }
   }
 
-  /// Takes a resource that runs on no node, such as a network or a pod.
+  /// Records the change or removal of a resource that runs on no node, such as a network or a pod.
   ///
-  /// - Returns: what it affects.
+  /// - Returns: The resources whose placement must be reviewed.
   mutating func take(_ resource: Resource, isRemoved: Bool) -> Set<ResourceKey> {
     let key = resource.key
     // The gateway has validated it.
     let placement = isRemoved ? nil : try? resource.metadata.placement()
     var affected = set(placement, ofMaker: key, isDeleting: resource.isDeleting)
     if isRemoved || resource.isDeleting ? makers.remove(key) != nil : makers.insert(key).inserted {
-      affected.formUnion(made[key] ?? [])
+      affected.formUnion(workloadsByMaker[key] ?? [])
     }
     let replaces =
       !isRemoved && placement?.onNodeLoss != .wait && !resource.isDeleting
       && kinds[key.kind]?.replacesReplicas(resource) == true
     if replaces != replacing.contains(key) {
       replacing.formSymmetricDifference([key])
-      affected.formUnion(made[key] ?? [])
+      affected.formUnion(workloadsByMaker[key] ?? [])
     }
-    if (!isRemoved && kinds[key.kind]?.keepsUsersTogether?(resource) == true) != spans.local.contains(key) {
-      spans.local.formSymmetricDifference([key])
+    if (!isRemoved && kinds[key.kind]?.keepsUsersTogether?(resource) == true) != topology.local.contains(key) {
+      topology.local.formSymmetricDifference([key])
       affected.formUnion(neighbours(of: key))
     }
     return affected
   }
 
-  /// - Returns: the workloads whose placement changes with it.
+  /// Records the placement that a maker passes on to its workloads.
+  ///
+  /// - Returns: The maker's workloads, or none if nothing has changed.
   private mutating func set(_ placement: Placement?, ofMaker maker: ResourceKey, isDeleting: Bool) -> Set<ResourceKey> {
     let waits = placement?.onNodeLoss == .wait && !isDeleting
-    guard inherited[maker] != placement || waits != waiting.contains(maker) else { return [] }
+    guard placementsByMaker[maker] != placement || waits != waiting.contains(maker) else { return [] }
     if waits { waiting.insert(maker) } else { waiting.remove(maker) }
-    let affected = (made[maker] ?? []).compactMap { workloads[$0] }
+    let affected = (workloadsByMaker[maker] ?? []).compactMap { workloads[$0] }
     for workload in affected { count(workload, -1) }
-    inherited[maker] = placement
+    placementsByMaker[maker] = placement
     for workload in affected { count(workload, 1) }
-    return made[maker] ?? []
+    return workloadsByMaker[maker] ?? []
   }
 
+  /// Adds a workload to all indexes if `sign` is 1, and removes it from them if it is -1.
   private mutating func count(_ workload: Workload, _ sign: Int) {
-    func note(in index: inout [ResourceKey: Set<ResourceKey>], _ target: ResourceKey) {
+    func update(in index: inout [ResourceKey: Set<ResourceKey>], _ target: ResourceKey) {
       if sign > 0 { index[target, default: []].insert(workload.key) } else { index[target]?.remove(workload.key) }
       if index[target]?.isEmpty == true { index[target] = nil }
     }
-    for edge in workload.edges { note(in: &referrers, edge) }
-    if let maker = workload.maker { note(in: &made, maker) }
-    spans.count(workload, sign)
+    for edge in workload.edges { update(in: &referrers, edge) }
+    if let maker = workload.maker { update(in: &workloadsByMaker, maker) }
+    topology.count(workload, sign)
     guard let node = workload.node else { return }
     nodes[node, default: Candidate(name: node)].count(workload, sign)
     guard let set = spreadSet(of: workload), !workload.isDeleting, !workload.isLeaving else { return }
@@ -140,11 +147,13 @@ struct Inventory: Sendable {
     if spread[set]?.isEmpty == true { spread[set] = nil }
   }
 
+  /// Returns the placement that a workload inherits from its maker, or else its own.
   private func placement(of workload: Workload) -> Placement? {
-    workload.maker.flatMap { inherited[$0] } ?? workload.placement
+    workload.maker.flatMap { placementsByMaker[$0] } ?? workload.placement
   }
 
-  /// The node whose host directory it writes to, or its predecessor wrote to; `nil` unless its placement has it wait.
+  /// Returns the node whose host directory a workload writes to, or its predecessor wrote to. It is `nil` unless the
+  /// workload's placement has `onNodeLoss: wait`.
   private func pin(of workload: Workload) -> String? {
     guard workload.needs.writesToHost, let declared = placement(of: workload), declared.onNodeLoss == .wait else {
       return nil
@@ -159,6 +168,7 @@ struct Inventory: Sendable {
     return isSelected && (declared.node ?? node) == node ? node : nil
   }
 
+  /// Returns the set among which a workload is spread: its named spread group, or else its maker.
   private func spreadSet(of workload: Workload) -> ResourceKey? {
     // A replica counts once, whatever is inside it.
     if let maker = workload.maker, workload.outer?.name != maker.name { return nil }
@@ -166,19 +176,24 @@ struct Inventory: Sendable {
     return named ?? workload.maker
   }
 
-  /// Whether its maker would start another in its place, while a node that is only cut off goes on with it.
+  /// Returns whether a workload's maker would start a replacement while a node that is only cut off keeps running the
+  /// original.
   func wouldRunTwice(_ workload: Workload, in group: Group) -> Bool {
     let hasData = !group.pins.isEmpty || group.members.contains { $0.needs.keepsData && !$0.isDeleting }
     let sharesData = !group.movesOnLoss && hasData
-    return workload.maker.map { waiting.contains($0) || sharesData && makers.contains($0) && $0.kind != V1.Job.kind }
-      == true && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
+    guard let maker = workload.maker else { return false }
+    let mustRunOnce = waiting.contains(maker) || (sharesData && makers.contains(maker) && maker.kind != V1.Job.kind)
+    return mustRunOnce && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
   }
 
+  /// Returns the number of members that a spread set has on a node.
   func members(of set: ResourceKey, on node: String) -> Int { spread[set]?[node] ?? 0 }
+  /// Returns the number of members that a spread set has on all nodes.
   func members(of set: ResourceKey) -> Int { spread[set]?.values.reduce(0, +) ?? 0 }
+  /// Returns the resources that a resource has an edge to, and the workloads with an edge to it.
   func neighbours(of key: ResourceKey) -> [ResourceKey] { (workloads[key]?.edges ?? []) + (referrers[key] ?? []) }
 
-  /// Whether it is one replica and nothing else, for which its maker can start another.
+  /// Returns whether a group is exactly one replica without data, for which its maker can start another.
   func isReplaceable(_ group: Group) -> Bool {
     guard let first = group.members.first, let maker = first.maker, replacing.contains(maker), first.onlyNode == nil
     else { return false }
@@ -186,16 +201,20 @@ struct Inventory: Sendable {
       && group.members.count { $0.outer?.name == maker.name } == 1
   }
 
-  /// - Parameter isWhole: see ``Group/isWhole``.
+  /// Returns the group of workloads that must be on the same node as `start`.
+  ///
+  /// - Parameter isWhole: See ``Group/isWhole``.
   func group(of start: ResourceKey, isWhole: Bool = false) -> Group {
-    var (seen, open, members) = (Set([start]), [start], [Workload]())
-    while let key = open.popLast() {
+    var seen = Set([start])
+    var pending = [start]
+    var members: [Workload] = []
+    while let key = pending.popLast() {
       if let workload = workloads[key] {
         members.append(workload)
       } else if kinds[key.kind]?.site.isNode != false {
         // A network joins its members whether it is declared or not; a cell or a volume only if it exists.
         continue
-      } else if !isWhole, spans.spans(key) {
+      } else if !isWhole, topology.spans(key) {
         continue
       }
       // A replica that has only one node neither follows the other members of a network, nor draws them along.
@@ -204,7 +223,7 @@ struct Inventory: Sendable {
           workloads[$0]?.onlyNode == nil || workloads[$0]?.networks.contains($1) == false
         }
       }
-      open += ties.filter { seen.insert($0).inserted }
+      pending += ties.filter { seen.insert($0).inserted }
     }
     func rank(_ member: Workload) -> (Int, Int, ResourceKey) {
       (kinds[member.key.kind]?.parentKind == nil ? 0 : 1, member.key.name.utf8.count, member.key)
@@ -232,22 +251,22 @@ struct Inventory: Sendable {
     return group
   }
 
-  /// The best node for a group, or why none fits.
+  /// Returns the best node for a group, or why none fits.
   ///
-  /// - Parameter favourite: it wins a tie.
+  /// - Parameter favourite: The node that wins a tie.
   func choose(for group: Group, leader: String, favourite: String? = nil) -> Result<String, Unplaceable> {
-    var partners = spans.partners(of: group).filter { nodes[$0]?.offer?.isRemoved == false }
+    var partners = topology.partners(of: group).filter { nodes[$0]?.offer?.isRemoved == false }
     // Those on a node that is being emptied must be able to join the rest.
     if partners.count > 1 { partners = partners.filter { nodes[$0]?.offer?.isDraining == false } }
-    let isLocal = group.members.contains { $0.networks.contains(where: spans.isLocal) }
+    let isLocal = group.members.contains { $0.networks.contains(where: topology.isLocal) }
     func lacksTunnel(_ node: String) -> Bool {
       guard group.members.contains(where: { $0.node != node && !$0.networks.isEmpty }) else { return false }
       return partners.contains { partner in
         guard !isLocal else { return partner != node && group.members.first?.onlyNode != nil }
         // A node that has joined in the meantime cannot have met one that is down.
         let isLikely =
-          nodes[partner]?.offer.map { $0.awaySince != nil && !$0.peers.isEmpty } == true && spans.peers[node] != nil
-        return !isLikely && !spans.areLinked(node, partner)
+          nodes[partner]?.offer.map { $0.awaySince != nil && !$0.peers.isEmpty } == true && topology.peers[node] != nil
+        return !isLikely && !topology.areLinked(node, partner)
       }
     }
     var refusals: [String: [String]] = [:]
@@ -277,7 +296,7 @@ struct Inventory: Sendable {
     }
     // Data stays when tunnels fail, or are not up yet on a node that has just returned.
     let stores = Set(group.members.filter(\.needs.keepsData).compactMap(\.node)).compactMap { nodes[$0] }
-    if stores.count == 1, let store = stores.first, !group.isWhole, !spans.isolated.contains(store.name),
+    if stores.count == 1, let store = stores.first, !group.isWhole, !topology.isolated.contains(store.name),
       mayStay(on: store), refusal(by: store, isReturning: false) == Unplaceable.noTunnel
     {
       return .failure(Unplaceable([Unplaceable.noTunnel: [store.name]], group))
@@ -302,11 +321,11 @@ struct Inventory: Sendable {
     return best.map { .success($0.name) } ?? .failure(Unplaceable(refusals, group))
   }
 
-  /// The replicas that are leaving, and those that would get a better node if they were new.
+  /// Returns the replicas that are leaving, and those that would get a better node if they were new.
   func misplaced(leader: String) -> [Workload] {
     var trial = self
     return replacing.sorted().flatMap { maker in
-      (made[maker] ?? []).sorted().compactMap { workloads[$0] }.filter { $0.outer?.name == maker.name }
+      (workloadsByMaker[maker] ?? []).sorted().compactMap { workloads[$0] }.filter { $0.outer?.name == maker.name }
     }.filter { replica in
       let group = group(of: replica.key)
       guard !replica.isLeaving, !replica.isDeleting, isReplaceable(group), let home = replica.node else {
@@ -328,6 +347,8 @@ struct Inventory: Sendable {
     }
   }
 
+  /// Returns the number of a spread set's members on nodes with the same value of `label` as `node`, or 0 without a
+  /// label.
   private func members(of set: ResourceKey, near node: Candidate, by label: String?) -> Int {
     guard let label else { return 0 }
     let domain = node.offer?.labels[label]
@@ -335,13 +356,14 @@ struct Inventory: Sendable {
   }
 }
 
+/// The reason why no node fits a group.
 struct Unplaceable: Error, Equatable {
   static let noTunnel = "no tunnel to the other members of its network"
 
   let message: String
   let lacksTunnel: Bool
 
-  /// - Parameter refusals: the nodes, by their reason.
+  /// - Parameter refusals: The names of the nodes that refused the group, by their reason.
   init(_ refusals: [String: [String]], _ group: Group) {
     let reasons = refusals.sorted { $0.key < $1.key }.map { reason, names in
       "\(reason) (\(names.sorted().prefix(3).joined(separator: ", "))\(names.count > 3 ? " and others" : ""))"

@@ -39,6 +39,7 @@ struct NetworkTopology: Sendable {
   /// passes through intermediate states.
   mutating func forgetHealedPartitions() { partitioned = partitioned.filter { counts[$0]?.count ?? 0 > 1 } }
 
+  /// Returns whether a network must stay on one node, because it is declared so or a member has a fixed address.
   func isLocal(_ network: ResourceKey) -> Bool { local.contains(network) || fixedAddresses[network] != nil }
 
   /// Returns whether the members of a network may be on different nodes. Members that are already apart are not moved

@@ -10,11 +10,13 @@ import Store
 import Synchronization
 import Tunnels
 
-/// The side of the node that has the work, and of the leader towards followers.
+/// Answers relayed requests, on the node that has the workload and on the leader for its followers.
 extension Forwarding {
-  /// As often as the gateway checks the callers of long responses.
+  /// The time between two checks that a caller is still admitted. The gateway checks the callers of long responses
+  /// equally often.
   private static let admissionInterval = Duration.seconds(2)
 
+  /// Answers the one request that has opened `stream`, and ends the stream's output.
   func answer(_ request: RelayedRequest, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
     let loop = try serving().group.next()
@@ -25,7 +27,8 @@ extension Forwarding {
     }
   }
 
-  /// The next request is sent only after the answer, so a line ends with a piece.
+  /// Answers a series of short requests on one stream, each of which is a line. The next request is sent only after the
+  /// answer, so the end of a line is always the end of a read.
   func answerEach(of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
     let loop = try serving().group.next()
@@ -44,13 +47,17 @@ extension Forwarding {
     }
   }
 
-  /// Like content from a client: a handler that reads a part goes on with the rest.
+  /// Returns a request body that yields `bytes` only once. As with content from a client, a handler that has read a
+  /// part goes on with the rest.
   private static func readableOnce(_ bytes: [UInt8]) -> HTTPRequestBody {
     let unread = Mutex<[UInt8]?>(bytes.isEmpty ? nil : bytes)
     return HTTPRequestBody { unread.withLock { $0.take() } }
   }
 
-  /// - Returns: whether the answer was short, so that the stream is still open.
+  /// Handles a request, and writes the response or the error to the stream. Meanwhile it keeps checking that an
+  /// identified caller is still admitted.
+  ///
+  /// - Returns: Whether the answer was short, so that the stream is still open.
   private func answer(
     _ request: RelayedRequest, _ content: HTTPRequestBody, of peer: Peer, on stream: any Tunnel, _ loop: EventLoop
   ) async throws -> Bool {
@@ -78,6 +85,7 @@ extension Forwarding {
     return try await write(response, to: stream, loop)
   }
 
+  /// Returns the response of this daemon's routes. A request that is not authorized yet passes the whole gateway.
   private func respond(
     to relayed: RelayedRequest, _ content: HTTPRequestBody, _ loop: EventLoop, _ session: RelayedSession,
     _ isAdmitted: @escaping Check
@@ -101,7 +109,8 @@ extension Forwarding {
     return try await handler(request, context)
   }
 
-  /// Resources and requests come on different streams.
+  /// Waits until this node hosts the given version of a resource, and throws after a timeout. Resources and requests
+  /// come on different streams, so a request can arrive first.
   private func untilStored(_ wanted: ResourceVersion) async throws {
     @Sendable func isStored() async throws -> Bool {
       guard let found = try await store.find(wanted.key), found.metadata.uid == wanted.uid else { return false }
@@ -117,6 +126,7 @@ extension Forwarding {
     }
   }
 
+  /// Writes a response to the stream, and returns whether the stream is still open for another request.
   private func write(_ response: HTTPResponse, to stream: any Tunnel, _ loop: EventLoop) async throws -> Bool {
     let head = RelayedHead(response)
     let line = head.line
@@ -149,4 +159,5 @@ extension Forwarding {
   }
 }
 
+/// A flag that is set when the caller of a relayed request is no longer admitted.
 private final class RelayedSession: Sendable { let hasEnded = Atomic(false) }

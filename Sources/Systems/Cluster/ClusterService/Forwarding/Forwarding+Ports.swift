@@ -15,6 +15,8 @@ extension Forwarding {
 
   private static let connectTimeout = Duration.seconds(5)
 
+  /// Returns the uids of those cells that accept connections. It asks their nodes, or reads the status of a cell on
+  /// Kubernetes.
   func serving(among cells: [Resource]) async -> Set<String> {
     let byNode = Dictionary(grouping: cells) { $0.metadata.node ?? "" }.mapValues { $0.map(\.metadata.uid) }
     let answers = await gather(from: peers().filter { byNode[$0.nodeName ?? ""] != nil }) { [self] peer in
@@ -27,15 +29,18 @@ extension Forwarding {
     return Set(answers.flatMap(\.1) + represented.map(\.metadata.uid))
   }
 
+  /// Returns a socket that is connected to a port of a cell on another node.
   func connect(toPort port: UInt16, of cell: Resource, on loop: EventLoop) async throws -> Int32 {
-    try await socket(on: loop) { try await self.stream(toPort: port, of: cell) }
+    try await bridgedSocket(on: loop) { try await self.stream(toPort: port, of: cell) }
   }
 
+  /// Returns a socket that is connected to a new stream to the leader.
   func connect(_ purpose: String, _ request: JSON, on loop: EventLoop) async throws -> Int32 {
-    try await socket(on: loop) { try await self.stream(purpose, request, to: .leader) }
+    try await bridgedSocket(on: loop) { try await self.stream(purpose, request, to: .leader) }
   }
 
-  private func socket(on loop: EventLoop, _ open: @escaping @Sendable () async throws -> any Tunnel) async throws
+  /// Opens a stream and returns a socket for it. A task copies bytes between the two in both directions.
+  private func bridgedSocket(on loop: EventLoop, _ open: @escaping @Sendable () async throws -> any Tunnel) async throws
     -> Int32
   {
     let ends = try Descriptor.pair()
@@ -51,6 +56,7 @@ extension Forwarding {
     return try await stream(Self.portPurpose, request, to: peer(cell.metadata.node ?? ""))
   }
 
+  /// Opens a stream to a peer, and waits for the empty line with which the peer confirms the connection.
   private func stream(_ purpose: String, _ request: JSON, to peer: Peer) async throws -> any Tunnel {
     let stream = try await HeldStream(purpose, request, to: peer, over: links, seats.take(.routes, to: peer))
     // Until this empty line nothing has been sent, so that the request can still go to another replica.
@@ -58,6 +64,7 @@ extension Forwarding {
     return stream
   }
 
+  /// Serves a control plane's ``PortRequest``: connects to the cell's port, and copies bytes between it and the stream.
   func answer(port json: JSON, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
     let request = try PortRequest(json)
@@ -70,6 +77,7 @@ extension Forwarding {
     await target.carry(over: stream, isClient: false)
   }
 
+  /// Connects to a port of a cell on this node.
   private func connect(toPort port: UInt16, of uid: String, in runtime: NodeRuntime) async throws -> ByteStream {
     let loop = try serving().group.next()
     let provider = try serving().gateway.service((any PortProvider).self)

@@ -15,7 +15,7 @@ enum Question: Sendable {
 
   static let purpose = "question"
   static let bytesMax = 8 << 20
-  /// A follower waits twice as long, since the leader asks others in turn.
+  /// How long to wait for an answer. A follower waits twice as long, since the leader asks others in turn.
   static let timeout = Duration.seconds(1)
 
   private enum Topic: String { case status, usage, events, serving }

@@ -6,29 +6,33 @@ import JSON
 import Model
 import Net
 
-/// A request on a stream of a link. This opens the stream, and the request's content is what is written to it.
+/// An HTTP request that one daemon relays to another. It opens a stream of their link, and the request's content is
+/// then written to that stream.
 struct RelayedRequest: Sendable {
   static let purpose = "request"
-  /// A stream for one short request after the other. Each is a line, with its content in it.
+  /// The purpose of a stream that carries one short request after the other. Each is a line, with its content in it.
   static let seriesPurpose = "requests"
   static let lineBytesMax = 2 << 20
   static let shortBytesMax = 16 << 10
 
   var head: HTTPRequestHead
-  /// Of the client.
+  /// The address of the client.
   var address: SocketAddress
   var isSecure: Bool
-  /// From `Gateway.describe`: the request has been authorized. Otherwise it passes the whole gateway of the other side.
+  /// The caller as `Gateway.describe` encodes it, if the request has been authorized. Otherwise the request passes the
+  /// whole gateway of the other side.
   var authorized: JSON?
-  /// Whom a follower has identified, where the request itself does not tell.
+  /// The caller that a follower has identified, where the request itself does not tell.
   var identified: IdentifiedCaller?
-  /// With which the other side asks whether the caller is still admitted.
+  /// The token with which the other side asks whether the caller is still admitted.
   var ticket = ""
-  /// What the other side must have in its store first.
+  /// The version of a resource that the other side must have in its store before it handles the request.
   var resource: ResourceVersion?
 
   init(_ head: HTTPRequestHead, from peer: HTTPPeer) {
-    (self.head, address, isSecure) = (head, peer.address, peer.isSecure)
+    self.head = head
+    address = peer.address
+    isSecure = peer.isSecure
   }
 
   init(_ json: JSON) throws(APIError) {
@@ -57,13 +61,13 @@ struct RelayedRequest: Sendable {
     ])
   }
 
-  /// Its content can be read before it is sent.
+  /// Whether the content is known to be small enough to be read completely before the request is sent.
   var isShort: Bool {
     let unstated = head.method == .get && !head.headers.contains("transfer-encoding") ? 0 : Int.max
     return !asksForUpgrade && head.headers["content-length"].flatMap { Int($0) } ?? unstated <= Self.shortBytesMax
   }
 
-  /// The stream then stays open in both directions.
+  /// Whether the request asks for a WebSocket. The stream then stays open in both directions.
   var asksForUpgrade: Bool { head.method == .get && head.headers.contains("upgrade", token: "websocket") }
 }
 
@@ -155,7 +159,9 @@ struct ResourceVersion: Sendable {
   var generation: Int64
 
   init(_ resource: Resource) {
-    (key, uid, generation) = (resource.key, resource.metadata.uid, resource.metadata.generation)
+    key = resource.key
+    uid = resource.metadata.uid
+    generation = resource.metadata.generation
   }
 
   init(_ json: JSON) throws(APIError) {
@@ -176,9 +182,10 @@ struct ResourceVersion: Sendable {
   }
 }
 
-/// The first line of the answer. The response's content follows it.
+/// The status and headers of a relayed response, sent as the first line of the answer. The response's content follows
+/// it.
 struct RelayedHead: Sendable {
-  /// `whole` is short, and is not passed on before it is complete.
+  /// The form of the response's content. `whole` is short, and is not passed on before it is complete.
   enum Content: String { case none, whole, stream, upgrade }
 
   static let bytesMax = 64 << 10
@@ -191,7 +198,8 @@ struct RelayedHead: Sendable {
   var length: Int?
 
   init(_ response: HTTPResponse) {
-    (status, headers) = (response.status, response.headers)
+    status = response.status
+    headers = response.headers
     switch response.body {
     case .none: break
     case .bytes(let bytes): (content, length) = (bytes.count <= Self.wholeBytesMax ? .whole : .stream, bytes.count)
@@ -201,11 +209,13 @@ struct RelayedHead: Sendable {
     }
   }
 
-  /// The response ends by its length, and not with the stream.
+  /// Whether the response ends by its length, and not with the stream.
   var isShort: Bool { content == .none || content == .whole }
 
+  /// Decodes the first line of an answer.
+  ///
   /// - Returns: `nil` if the line is not valid.
-  /// - Throws: what the handler on the other side has thrown.
+  /// - Throws: The error that the handler on the other side has thrown.
   init?(line: [UInt8]) throws {
     guard let json = try? JSON.parse(line) else { return nil }
     if let error = APIError(envelope: json) { throw error }
@@ -239,7 +249,8 @@ struct RelayedHead: Sendable {
     ]).bytes() + [10]
   }
 
-  /// Errors become responses at the client's gateway, whose adapters give them their form.
+  /// Encodes an error as the first line of an answer. Errors become responses at the client's gateway, whose adapters
+  /// give them their form.
   static func line(for error: any Error) -> [UInt8] {
     guard let failure = error as? HTTPFailure else { return APIError(wrapping: error).json().bytes() + [10] }
     let json: JSON = [
@@ -251,7 +262,7 @@ struct RelayedHead: Sendable {
 }
 
 extension HTTPHeaders {
-  /// Fields that are not valid are left out.
+  /// Decodes `[name, value]` pairs, and leaves out those that are not valid.
   fileprivate init(relayed fields: [JSON]) {
     self.init()
     for field in fields {

@@ -43,7 +43,7 @@ actor OverlayDirectory {
 
   /// Keeps ``documents`` up to date until the task is cancelled.
   func run() async {
-    async let following: Void = follow()
+    async let following: Void = observeStore()
     await steps.run(pause: .milliseconds(20)) { _ in
       do { if hasListed { try await step() } } catch {
         if !Task.isCancelled { logger.error("cannot tell nodes of each other", ["error": .init(error)]) }
@@ -54,7 +54,7 @@ actor OverlayDirectory {
     await following
   }
 
-  private func follow() async {
+  private func observeStore() async {
     await store.follow(logger: logger) {
       hasListed = false
       users = [:]

@@ -104,7 +104,7 @@ actor OverlayNode {
       on: globalConcurrentExecutor,
       [
         { [report] in try await stream.sendDocuments(of: report) { $0?.json } },
-        { try await stream.receiveDocuments { try await self.take(OverlayDocument($0), from: leader) } },
+        { try await stream.receiveDocuments { try await self.receive(OverlayDocument($0), from: leader) } },
       ])
   }
 
@@ -125,14 +125,15 @@ actor OverlayNode {
           guard let own = all[name], own != received else { return .none }
           return own
         }
-        await self.take(next, from: nil)
+        await self.receive(next, from: nil)
         received = next
       }
     }
     try await race(on: globalConcurrentExecutor, [reporting, following])
   }
 
-  private func take(_ document: OverlayDocument, from leader: (name: String, host: String)?) {
+  /// Takes over the peers of a document from the leader, and schedules a step that applies the rest.
+  private func receive(_ document: OverlayDocument, from leader: (name: String, host: String)?) {
     pendingDocument = document
     isConnectedToLeader = true
     var describedPeers = document.nodes.map(\.peer)
@@ -148,7 +149,7 @@ actor OverlayNode {
   /// Forgets all peers, because this node is no longer a member of the cluster.
   func forgetOthers() {
     guard let overlay = networks.overlay, !peers.isEmpty else { return }
-    take(OverlayDocument(pool: overlay.pool, range: overlay.range, nodes: []), from: nil)
+    receive(OverlayDocument(pool: overlay.pool, range: overlay.range, nodes: []), from: nil)
   }
 
   // MARK: The node
@@ -173,7 +174,7 @@ actor OverlayNode {
         IPNetwork(peer.range).map { (peer: peer, probe: PeerProbe($0)) }
       }
       try await Task.sleep(for: Self.probeTimeout)
-      record(probes.map { (peer: $0.peer, isAnswered: $0.probe.isAnswered) })
+      updateLiveness(probes.map { (peer: $0.peer, isAnswered: $0.probe.isAnswered) })
       guard var overlay = networks.overlay else { continue }
       overlay.unreachableNodes = isConnectedToLeader ? disconnected.union(silentPeers) : peerNames(withMisses: 1)
       guard overlay != networks.overlay else { continue }
@@ -183,7 +184,7 @@ actor OverlayNode {
     }
   }
 
-  private func record(_ results: [(peer: OverlayPeer, isAnswered: Bool)]) {
+  private func updateLiveness(_ results: [(peer: OverlayPeer, isAnswered: Bool)]) {
     // Reading the tunnel's counters starts a program, so it is done only when they can make a difference.
     let needsCounters = results.contains { !$0.isAnswered && liveness[$0.peer.name]?.hasAnswered != true }
     // If the counters cannot be read, only answers count. `reconcileTunnel` reports the error.
@@ -194,6 +195,7 @@ actor OverlayNode {
     }
   }
 
+  /// Returns the peers that have missed at least `count` rounds of probes in a row.
   private func peerNames(withMisses count: Int) -> Set<String> {
     Set(liveness.filter { $0.value.misses >= count }.keys)
   }
@@ -302,6 +304,7 @@ actor OverlayNode {
     } catch { problems.tunnel = "\(error)" }
   }
 
+  /// Opens the tunnel and sets its key and port, unless it is open and routed already.
   private func open(_ wireGuard: WireGuard) throws {
     if isTunnelOpen, try networks.hasRouteToTunnel() { return }
     let isNew = !networks.hasTunnel

@@ -100,16 +100,16 @@ struct EtcdAccess: Sendable {
   func finishRemovals() async {
     guard await context.membership.leadership() else { return }
     await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
-      for node in try await context.store.all(V1.Node.self, owner: NodeRecord.owner) { try await finish(node) }
+      for node in try await context.store.all(V1.Node.self, owner: NodeRecord.owner) { try await finishRemoval(node) }
     } take: { changes in
-      for change in changes { try await finish(Typed(expecting: change.resource)) }
+      for change in changes { try await finishRemoval(Typed(expecting: change.resource)) }
     }
   }
 
   /// Waits for a removed control plane to leave, deletes its user, and removes the finalizer.
   ///
   /// - Parameter node: The Node as it was when it was deleted, which says whether its daemon is running.
-  private func finish(_ node: Typed<V1.Node>) async throws {
+  private func finishRemoval(_ node: Typed<V1.Node>) async throws {
     let name = node.metadata.name
     let uid = node.metadata.uid
     guard node.isDeleting, let present = try await context.store.find(node.key)?.metadata, present.uid == uid,

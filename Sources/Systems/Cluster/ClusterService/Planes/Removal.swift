@@ -21,6 +21,7 @@ struct Removal: Sendable {
   private var state: String { context.folders.state }
   private func key(_ uid: String) -> [UInt8] { Array("\(etcd.prefix)removed/\(uid)".utf8) }
 
+  /// Returns the error with which a removed control plane refuses to start.
   static func refusal(of name: String) -> APIError {
     APIError(
       .failedPrecondition,
@@ -43,7 +44,8 @@ struct Removal: Sendable {
     return try await etcd.client.get(key(uid)) != nil
   }
 
-  /// Erases the cluster's keys and throws if this control plane was removed.
+  /// Does nothing unless this control plane was removed. In that case it erases the cluster's keys, removes the tunnel,
+  /// records the departure, and throws.
   func requireMembership() async throws {
     guard try await isRemoved(), var saved = try SavedNode.read(in: state) else { return }
     let paths =
@@ -68,6 +70,7 @@ struct Removal: Sendable {
     }
   }
 
+  /// Restarts the daemon if this control plane was removed, after waiting up to ``leaveTime`` for its workloads to go.
   private func leaveIfRemoved() async throws {
     guard try await isRemoved() else { return }
     let selector = try LabelSelector("\(Metadata.nodeLabel)=\(context.membership.node ?? "")")

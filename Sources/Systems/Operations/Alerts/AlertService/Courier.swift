@@ -6,18 +6,19 @@ import Net
 import Secrets
 import Synchronization
 
-/// Takes notices to receivers.
+/// Sends the notices of alerts to their receivers, by mail or webhook.
 final class Courier: Sendable {
   static let timeout = Duration.seconds(30)
 
+  /// The result of one attempt to deliver a notice.
   enum Outcome: Sendable {
-    /// With what the receiver refused of it.
+    /// The receiver accepted the notice. The value describes a recipient that a mail server refused, if any.
     case accepted(String?)
     case failed(String)
   }
 
   private let secrets: (any SecretSource)?
-  /// Of the API.
+  /// The URL of the API, which notices link to unless the alert names a console.
   private let url: String
   private let shared = Mutex<HTTPClient?>(nil)
 
@@ -26,7 +27,7 @@ final class Courier: Sendable {
     self.url = url
   }
 
-  /// Made when it is first needed, since it loads libcurl.
+  /// Returns the shared HTTP client. The client is created when it is first needed, since it loads libcurl.
   func client() throws -> HTTPClient {
     try shared.withLock { shared in
       let client = try shared ?? HTTPClient(idleConnectionsMax: 1)
@@ -42,18 +43,18 @@ final class Courier: Sendable {
     return name.isVisibleASCII ? name : "localhost"
   }
 
-  /// One attempt.
+  /// Makes one attempt to send a notice to the alert's receiver on `channel`.
   func deliver(_ notice: Notice, of alert: ResourceKey, _ spec: AlertSpec, to channel: Channel) async -> Outcome {
     let origin = Notice.Origin(alert: alert, node: Courier.hostName, url: spec.console ?? url)
     do {
       if channel == .mail { return .accepted(try await spec.mail?.send(notice, from: origin, self)?.oneLine) }
       try await spec.webhook?.send(notice, from: origin, self)
       return .accepted(nil)
-    } catch { return .failed(Courier.words(error).oneLine) }
+    } catch { return .failed(Courier.message(for: error).oneLine) }
   }
 
-  /// Without the name of the host, which may be part of a secret.
-  private static func words(_ error: any Error) -> String {
+  /// Describes a failed delivery without the name of the host, which may be part of a secret.
+  private static func message(for error: any Error) -> String {
     switch error {
     case let error as DeliveryError: error.message
     case let error as APIError: error.message
@@ -62,13 +63,13 @@ final class Courier: Sendable {
     case SMTPMessage.Failure.login(let code?): "the server refused the login with code \(code)"
     case SMTPMessage.Failure.login: "the server offers no login with PLAIN or LOGIN"
     case SMTPMessage.Failure.refused(let reply): "the server refused the mail: \(reply)"
-    case SMTPMessage.Failure.transport(let error): words(error.kind)
-    case let error as HTTPClientError: words(error.kind)
+    case SMTPMessage.Failure.transport(let error): message(for: error.kind)
+    case let error as HTTPClientError: message(for: error.kind)
     default: "\(error)"
     }
   }
 
-  private static func words(_ kind: HTTPClientError.Kind) -> String {
+  private static func message(for kind: HTTPClientError.Kind) -> String {
     switch kind {
     case .serverNotTrusted:
       "TLS: certificate verify failed: it has expired, is not from a trusted CA, or is for another host"
@@ -84,7 +85,7 @@ final class Courier: Sendable {
     }
   }
 
-  /// A value of a secret, without the line break with which files end.
+  /// Returns a value of a secret as text, without a byte order mark and without the line break with which files end.
   func line(_ reference: SecretReference, owner: String) async throws -> String {
     guard var bytes = try await secrets?.secret(reference.secret, owner: owner)[reference.key]?.exposed() else {
       throw DeliveryError("secret \(reference.secret) has no value \(reference.key)")

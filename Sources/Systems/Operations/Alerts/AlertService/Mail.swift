@@ -7,7 +7,7 @@ import Model
 import Net
 import OperationsSchema
 
-/// `spec.mail`
+/// A receiver that gets notices by SMTP, as `spec.mail` of an alert describes it.
 struct Mail: Sendable {
   var server: Server
   var from: String
@@ -45,7 +45,8 @@ struct Mail: Sendable {
       && text.split(separator: "@", omittingEmptySubsequences: false).map(\.isEmpty) == [false, false]
   }
 
-  /// In quoted-printable, where no line starts with a dot, which could end the message.
+  /// Returns the header and body of the mail for a notice. The body is in quoted-printable, where no line starts with a
+  /// dot, which could end the message.
   func message(_ notice: Notice, from origin: Notice.Origin, id: String, at now: Timestamp) -> String {
     let header = [
       "From: \(from)", "To: \(to.joined(separator: ",\r\n "))", "Subject: \(notice.title(origin))",
@@ -60,21 +61,27 @@ struct Mail: Sendable {
     return (header + body.map(Mail.quotedPrintable)).joined(separator: "\r\n")
   }
 
-  /// RFC 2045, section 6.7.
+  /// Encodes one line as quoted-printable (RFC 2045, section 6.7).
   static func quotedPrintable(_ line: String) -> String {
-    var (text, column) = ("", 0)
+    var text = ""
+    var column = 0
     for (index, byte) in line.utf8.enumerated() {
-      if column > 72 { (text, column) = (text + "=\r\n", 0) }
-      let isPlain =
-        (0x20..<0x7F).contains(byte) && byte != UInt8(ascii: "=") && !(byte == UInt8(ascii: ".") && column == 0)
-        && !(byte == 0x20 && index == line.utf8.count - 1)
+      if column > 72 {
+        text += "=\r\n"
+        column = 0
+      }
+      let isLeadingDot = byte == UInt8(ascii: ".") && column == 0
+      let isTrailingSpace = byte == 0x20 && index == line.utf8.count - 1
+      let isPlain = (0x20..<0x7F).contains(byte) && byte != UInt8(ascii: "=") && !isLeadingDot && !isTrailingSpace
       text += isPlain ? String(Unicode.Scalar(byte)) : "=" + Hex.encode([byte]).uppercased()
       column += isPlain ? 1 : 3
     }
     return text
   }
 
-  /// - Returns: what the server refused while it took the mail for others.
+  /// Sends a notice to all recipients.
+  ///
+  /// - Returns: A message about the first recipient that the server refused while it accepted others, or `nil`.
   func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws -> String? {
     var login: (user: String, password: String)?
     if let password { login = (username, try await courier.line(password, owner: origin.alert.owner)) }

@@ -35,6 +35,7 @@ struct NetworkPath: Sendable {
   /// The CA certificates in PEM that replace the default ones.
   var authority: String?
 
+  /// Returns a client context for TLS 1.2 or later that trusts ``authority``, or else the default CAs.
   func tls() throws(TLSError) -> TLSContext {
     var configuration = TLSConfiguration()
     configuration.minimumVersion = .tls12
@@ -42,6 +43,7 @@ struct NetworkPath: Sendable {
     return try TLSContext(client: configuration)
   }
 
+  /// The addresses that connections to the receiver may reach.
   var scope: Dialer.Scope { Dialer.Scope(isPrivate ? .node : .internet, beyond: "private: true") }
 
   /// Returns options with which libcurl reaches only what the daemon's policy allows.

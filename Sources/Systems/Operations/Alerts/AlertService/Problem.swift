@@ -2,7 +2,8 @@ import JSON
 import Model
 import OperationsSchema
 
-/// A rule that fires for a resource, or did and a receiver has yet to hear of its end; an item of `status.problems`.
+/// A rule that fires for a resource, or that has stopped firing before every receiver was told so. It is an item of
+/// `status.problems`.
 struct Problem: Sendable, Equatable {
   typealias State = V1.Alert.Status.Problem.State
 
@@ -12,18 +13,19 @@ struct Problem: Sendable, Equatable {
   var rule: Rule
   var message: String
   var since: Timestamp
-  /// When it began to fire, or was resolved.
+  /// When the problem began to fire, or was resolved.
   var changedAt: Timestamp
   var state = State.firing
-  /// ``Symptom/until``.
+  /// The value of ``Symptom/until`` for the symptom behind this problem.
   var until: Timestamp?
-  /// What each receiver has last accepted.
+  /// The state that each receiver has last accepted a notice of.
   var told: [Channel: State] = [:]
   var details: String?
 
+  /// Returns whether both problems have the same subject and rule, whatever their states.
   func isSame(as other: Problem) -> Bool { subject == other.subject && rule == other.rule }
 
-  /// Such as `process shop/web keeps restarting: exited with code 1`.
+  /// The problem as one line of text, such as `process shop/web keeps restarting: exited with code 1`.
   var sentence: String { "\(subject.kind.lowercased()) \(subject.name) \(message)" }
 
   var status: V1.Alert.Status.Problem {
@@ -47,10 +49,10 @@ extension Problem {
 }
 
 extension String {
-  /// Without line breaks and other control characters, and no longer than a message may be.
+  /// The string cut to the maximum length of a message, with spaces for line breaks and other control characters.
   var oneLine: String { String(unicodeScalars.prefix(Problem.messageLengthMax)).printable }
 
-  /// With a space for each control character.
+  /// The string with a space in place of each control character.
   var printable: String {
     let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
       [.control, .format, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)

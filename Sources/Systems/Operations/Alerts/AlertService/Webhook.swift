@@ -5,7 +5,7 @@ import Model
 import Net
 import OperationsSchema
 
-/// `spec.webhook`
+/// A receiver that gets notices as HTTP POST requests, as `spec.webhook` of an alert describes it.
 struct Webhook: Sendable {
   /// A URL that notices can be sent to, and the server that it names.
   struct Receiver: Sendable, Equatable {
@@ -23,6 +23,7 @@ struct Webhook: Sendable {
     }
   }
 
+  /// The URL of a webhook, given directly or kept in a secret.
   enum Address: Sendable {
     case url(Receiver)
     case secret(SecretReference)
@@ -42,7 +43,8 @@ struct Webhook: Sendable {
     path = NetworkPath(isPrivate: spec.private, authority: spec.authority)
   }
 
-  /// Redirects are not followed, and the body of the answer is not read: it may quote the URL.
+  /// Posts a notice, and throws unless the server accepts it. Redirects are not followed, and the body of the answer is
+  /// not read: it may quote the URL.
   func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws {
     let receiver: Receiver
     switch address {

@@ -25,6 +25,8 @@ final class Site: Sendable {
     self.folder = folder
   }
 
+  /// Returns the response to a request for one of the console's files, or a redirect to the console for `/`.
+  ///
   /// - Returns: `nil` for a request that is not about the site.
   func response(to request: HTTPRequestHead) -> HTTPResponse? {
     guard request.method == .get || request.method == .head else { return nil }
@@ -38,9 +40,9 @@ final class Site: Sendable {
       response = .text(
         "This aetherd was built without its console. Run `make build`, and start it again.\n", status: .notFound)
     } else if rest == Site.enginePath {
-      response = engine(request)
+      response = engineResponse(request)
       response.headers.set("cache-control", "no-cache")
-    } else if let path = rest.map({ $0.isEmpty ? "index.html" : $0 }), let found = file(path, request) {
+    } else if let path = rest.map({ $0.isEmpty ? "index.html" : $0 }), let found = fileResponse(path, request) {
       response = found
       // The names of assets contain a hash of their content.
       response.headers.set(
@@ -52,14 +54,19 @@ final class Site: Sendable {
     return response
   }
 
-  private func file(_ path: String, _ request: HTTPRequestHead) -> HTTPResponse? {
+  /// Returns the response for a file from the folder, or from the embedded pages if there is no folder. It is `nil` if
+  /// there is no such file.
+  private func fileResponse(_ path: String, _ request: HTTPRequestHead) -> HTTPResponse? {
     guard let folder else { return pages.file(path, request) }
     return try? StaticFiles(root: folder).response(to: request, path: path)
   }
 
-  /// A debug build reads it from a file, since compiling it takes longer than anything else.
-  private func engine(_ request: HTTPRequestHead) -> HTTPResponse {
-    if let found = file(Site.enginePath, request) ?? embeddedEngine.file(Site.enginePath, request) { return found }
+  /// Returns the response for the studio's engine, `toolchain.wasm`, or an error if that is not built yet. A debug
+  /// build reads the engine from a file, since compiling it takes longer than anything else.
+  private func engineResponse(_ request: HTTPRequestHead) -> HTTPResponse {
+    if let found = fileResponse(Site.enginePath, request) ?? embeddedEngine.file(Site.enginePath, request) {
+      return found
+    }
     if let progress = PendingBuild("engine").progress {
       return APIError(.unavailable, "building the studio's engine: \(progress)", retryAfterSeconds: 2).response
     }

@@ -39,7 +39,7 @@ struct HistoryRoutes: Sendable {
   /// Serves the history of a workload, summed over all nodes, or that of a node.
   @Sendable private func resourceHistory(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.requireAccept("application/json")
-    let key = try gateway.key(kind: kind(plural: context.parameter("kinds")), context)
+    let key = try gateway.key(kind: kindWithHistory(plural: context.parameter("kinds")), context)
     guard key.kind != NodeRecord.kind else { return try await nodeHistory(key, request, context) }
     var query = try Query(request, about: key, settings)
     let metadata = try await gateway.store.get(key).metadata
@@ -76,7 +76,7 @@ struct HistoryRoutes: Sendable {
   }
 
   /// Returns the kind with this plural name. It throws unless the kind has a history.
-  private func kind(plural: String) throws(APIError) -> String {
+  private func kindWithHistory(plural: String) throws(APIError) -> String {
     let measured = gateway.workloads.filter { $0.verbs.contains(.usage) }.map(\.kind) + [NodeRecord.kind]
     let kinds = measured.compactMap { gateway.kinds[$0] }
     guard let kind = kinds.first(where: { $0.plural == plural }) else {

@@ -63,6 +63,7 @@ actor Recorder {
     await close()
   }
 
+  /// Loads or creates the database, and marks all stored subjects for merging into the coarser tiers.
   func open() async {
     await loggingErrors {
       try await store.load()
@@ -74,12 +75,13 @@ actor Recorder {
     }
   }
 
+  /// Writes all pending samples, and closes the database.
   func close() async {
     await loggingErrors { try await writePending(before: .max) }
     await store.close()
   }
 
-  /// Adds samples that end now, and writes the steps that have ended.
+  /// Adds samples that end now, and writes the steps that have ended. It also removes expired samples when that is due.
   func record(_ samples: [ResourceKey: Sample], at now: Int64) async {
     for (subject, sample) in samples { add(sample, to: subject) }
     guard isDue(0, at: now) else { return }

@@ -22,6 +22,7 @@ enum Measure: String, CaseIterable, Sendable {
 
 /// Usage over a span of time.
 struct Sample: Sendable, Equatable {
+  /// The mean and the peak of one measure during a span.
   struct Level: Sendable, Equatable {
     var mean: Double
     var peak: Double

@@ -15,7 +15,7 @@ struct WorkloadMeter {
 
   init(kinds: KindRegistry) { self.kinds = kinds }
 
-  /// Consumes a round, and returns the samples for the time since the previous round.
+  /// Returns each workload's sample for the time since the previous round, and keeps this round for the next call.
   mutating func take(_ round: UsageRound) -> [ResourceKey: Sample] {
     guard let previous = exchange(&previous, with: round),
       let span = Sample.span(

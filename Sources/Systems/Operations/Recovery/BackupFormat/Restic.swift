@@ -56,7 +56,8 @@ public struct Restic: Sendable {
 
   public static func isRemote(_ repository: String) -> Bool { ["s3:", "sftp:"].contains(where: repository.hasPrefix) }
 
-  /// Returns a worker's own repository, with a password from which the worker cannot derive that of the control plane.
+  /// Returns a client for a worker's own repository, with a password from which the worker cannot derive that of the
+  /// control plane.
   public func forWorker(_ name: String) -> Restic {
     var worker = self
     worker.repository += "/nodes/" + name

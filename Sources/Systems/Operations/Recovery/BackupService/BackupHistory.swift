@@ -55,6 +55,7 @@ struct BackupHistory: Sendable {
     }
   }
 
+  /// Records a finished run as the last one, and as the last success if it had no problems.
   mutating func note(_ run: Run) {
     lastRun = run
     if run.problems.isEmpty { lastSuccessAt = run.startedAt }

@@ -35,7 +35,7 @@ actor BackupRunner {
 
   /// Reviews the backups until the task is cancelled, and then cancels the runs in progress and waits for them.
   func run() async {
-    async let following: Void = follow()
+    async let following: Void = wakeOnSpecChanges()
     await reviews.run { _ in await review() ? .seconds(5) : nil }
     isStopped = true
     for (task, _) in running.values { task.cancel() }
@@ -43,7 +43,7 @@ actor BackupRunner {
     await following
   }
 
-  private func follow() async {
+  private func wakeOnSpecChanges() async {
     await gateway.store.follow(ChangeFilter(kind: BackupSpec.kind), logger: logger) {
       reviews.wake()
     } take: { changes in
@@ -73,6 +73,8 @@ actor BackupRunner {
     return await task.value
   }
 
+  /// Starts a backup's run if one is due, cleans up after an interrupted one, and updates the status. For a backup that
+  /// is being deleted, it cancels the run and removes the finalizer.
   private func review(_ backup: Resource) async throws {
     let uid = backup.metadata.uid
     guard !backup.isDeleting else {

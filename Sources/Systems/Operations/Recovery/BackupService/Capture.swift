@@ -29,6 +29,7 @@ struct Capture: Sendable {
   private var missingFromBase: Set<String> = []
   /// The absolute paths of the folders in the base snapshot.
   private var baseFolders: Set<String> = []
+  /// The names of the archives of shared files that this backup already has.
   private var archived: Set<String> = []
   private var stagedCount = 0
   private(set) var manifest = Manifest()
@@ -64,10 +65,11 @@ struct Capture: Sendable {
     manifest.resources = resources
     manifest.problems = problems + missing.map { "the data of \($0) is missing" }
     let groups = await layout.groups(of: resources)
-    for group in groups { try await copy(group) }
+    for group in groups { try await stageChanges(group) }
     let inner = groups.flatMap(\.folders)
     for name in try layout.folders() {
-      try await copy(StateLayout.Group(title: "folder " + name, folders: [name], belongsToDaemon: true), without: inner)
+      try await stageChanges(
+        StateLayout.Group(title: "folder " + name, folders: [name], belongsToDaemon: true), without: inner)
     }
     try await layout.copyFiles(to: staging)
     guard SystemClock.wall - SystemClock.monotonic > clockOffset - 1_000_000_000 else {
@@ -142,13 +144,13 @@ struct Capture: Sendable {
 
   /// Stages the changes of a group, retrying if its files keep changing. A failure is recorded in the manifest and does
   /// not stop the backup.
-  private mutating func copy(_ group: StateLayout.Group, without inner: [String] = []) async throws {
+  private mutating func stageChanges(_ group: StateLayout.Group, without inner: [String] = []) async throws {
     report("copying the changes of " + group.title)
     let names = group.folders.indices.map { "changes-\(stagedCount + $0)" }
     stagedCount += names.count
     for attempt in 1...Self.attemptsMax {
       do {
-        let (folders, isStable) = try await copyOnce(group, as: names, without: inner)
+        let (folders, isStable) = try await stageChangesOnce(group, as: names, without: inner)
         guard isStable || attempt == Self.attemptsMax else { continue }
         if !isStable { manifest.warnings.append("the files of \(group.title) kept changing, and may be inconsistent") }
         manifest.folders += folders
@@ -180,7 +182,8 @@ struct Capture: Sendable {
   /// Freezes the writers of a group and stages its changes.
   ///
   /// - Returns: The folders for the manifest, and whether all their files are from one moment.
-  private mutating func copyOnce(_ group: StateLayout.Group, as names: [String], without inner: [String]) async throws
+  private mutating func stageChangesOnce(_ group: StateLayout.Group, as names: [String], without inner: [String])
+    async throws
     -> (folders: [Manifest.Folder], isStable: Bool)
   {
     // A folder may have been deleted meanwhile.
@@ -261,6 +264,7 @@ struct Capture: Sendable {
     try emptyStaging()
   }
 
+  /// Adds a snapshot to the manifest and its size to ``addedBytes``, given restic's summary of it.
   private mutating func recordSnapshot(_ summary: JSON) {
     manifest.snapshots.append(summary["snapshot_id"].text)
     addedBytes += summary["data_added"].whole

@@ -28,7 +28,8 @@ actor NodeBackups {
     host = context.membership.node ?? (try? Files.text("/proc/sys/kernel/hostname")) ?? "localhost"
   }
 
-  /// Returns the restic client for a request, after checking that the repository is not inside the state folder.
+  /// Returns the restic client for a request, and creates the folder for its cache. It throws if the repository is
+  /// inside the state folder.
   private func restic(_ request: RepositoryRequest) throws -> Restic {
     var restic = request.restic
     try Files.makeDirectories(layout.workFolder, mode: 0o700)
@@ -83,7 +84,7 @@ actor NodeBackups {
       }
       report("opening the repository")
       let usedMarker = try markerPath("used-by-" + plan, restic)
-      let earlier = try await open(restic, creates: request.creates && !Files.exists(usedMarker)).filter {
+      let earlier = try await openRepository(restic, creates: request.creates && !Files.exists(usedMarker)).filter {
         $0.plan == plan && $0.host == host
       }
       if !Files.exists(usedMarker) { try Files.replace(usedMarker, with: [], durable: false) }
@@ -120,7 +121,7 @@ actor NodeBackups {
   }
 
   /// Returns the repository's snapshots and removes stale locks. With `creates`, a missing repository is initialised.
-  private func open(_ restic: Restic, creates: Bool) async throws -> [Snapshot] {
+  private func openRepository(_ restic: Restic, creates: Bool) async throws -> [Snapshot] {
     do {
       let snapshots = try await restic.snapshots()
       // This removes only the locks of processes that have ended.
@@ -179,14 +180,16 @@ actor NodeBackups {
 
   // MARK: Reading
 
+  /// Checks the repository, reading all of its data.
   func verify(_ request: RepositoryRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
     try await exclusively(report) {
-      _ = try await open(restic(request), creates: false)
+      _ = try await openRepository(restic(request), creates: false)
       try await verify(restic(request), percent: 100, report)
       return true
     }
   }
 
+  /// Returns the id of each backup of this node, and whether it is complete.
   func list(_ request: RepositoryRequest) async throws -> JSON {
     .array(
       try await ownSnapshots(restic(request), request).filter(\.hasManifest).map {

@@ -39,6 +39,7 @@ struct StateLayout: Sendable {
   /// The folder for restic's cache and for staged files.
   var workFolder: String { state + "/backup-work" }
 
+  /// Returns the absolute path, with links resolved, for a path in the state folder.
   func source(_ path: String) -> String { Files.resolved("\(state)/\(path)") }
 
   /// Returns the entries of the state folder that are backed up as plain files or folders.

@@ -63,7 +63,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     self.gateway.withLock { $0 = gateway }
-    let task = Task { await watch(gateway) }
+    let task = Task { await enforcePeriodically(gateway) }
     return {
       task.cancel()
       await task.value
@@ -72,6 +72,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   // MARK: Measuring
 
+  /// Returns an owner's disk quota in bytes, or `.max` if there is none or the quotas are not known yet.
   private func limit(of owner: String) -> Int64 { gateway.withLock { $0 }?.limits(of: owner)[.disk] ?? .max }
 
   /// Returns whether an owner may have a quota. It is true until the quotas are known, since a pull may begin just
@@ -108,6 +109,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     return use
   }
 
+  /// Returns the measured bytes plus those of the owner's images.
   private func total(_ use: DiskUse, _ owner: String) -> Int64 { use.bytes + Int64(images?.bytes(of: owner) ?? 0) }
 
   public func bytes(of owner: String) async throws -> Int64 { total(try await use(of: owner, isExact: true), owner) }
@@ -120,7 +122,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     return error
   }
 
-  /// Throws if the owner is over the quota even after the build cache has been dropped.
+  /// Throws if the owner is over the quota. Before that, it drops the owner's build cache to make room.
   public func requireRoom(for owner: String) async throws {
     guard limit(of: owner) != .max, quotaError(total(try await use(of: owner, isExact: false), owner), owner) != nil
     else {
@@ -132,6 +134,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     if let error = quotaError(try await bytes(of: owner), owner) { throw error }
   }
 
+  /// Does the same as ``requireRoom(for:)``, but throws an error of the image store.
   public func check(_ owner: String) async throws(ImageError) {
     do { try await requireRoom(for: owner) } catch { throw ImageError(.storage, APIError(wrapping: error).message) }
   }
@@ -139,7 +142,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
   // MARK: Workloads that keep writing
 
   /// Checks all owners with a quota periodically, until the task is cancelled.
-  private func watch(_ gateway: Gateway) async {
+  private func enforcePeriodically(_ gateway: Gateway) async {
     // The size of each resource when its owner was last within the quota, or when it was last stopped.
     var baselines: [ExactString: [ResourceKey: Int64]] = [:]
     var pause = interval
@@ -153,7 +156,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
         }
         pause = max(interval, (.now - began) * 20)
         for owner in names where isLimited(owner.text) {
-          baselines[owner] = try await review(owner.text, since: baselines[owner], gateway)
+          baselines[owner] = try await stopGrowingWorkloads(owner.text, since: baselines[owner], gateway)
         }
       } catch {
         if !Task.isCancelled { logger.warning("cannot check the disk quotas", ["error": .init(error)]) }
@@ -164,7 +167,8 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
   /// Stops the workloads whose files have grown beyond the allowance while their owner is over the quota.
   ///
   /// - Returns: The baselines for the next round.
-  private func review(_ owner: String, since baselines: [ResourceKey: Int64]?, _ gateway: Gateway) async throws
+  private func stopGrowingWorkloads(_ owner: String, since baselines: [ResourceKey: Int64]?, _ gateway: Gateway)
+    async throws
     -> [ResourceKey: Int64]
   {
     let use = try await use(of: owner, isExact: false)
@@ -188,6 +192,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     return nextBaselines
   }
 
+  /// Stops a workload by changing its stored spec, and records the reason in an annotation.
   private func stop(_ key: ResourceKey, because reason: String, _ gateway: Gateway) async throws {
     guard var resource = try await store.find(key), let spec = resource.stoppedSpec, spec != resource.spec else {
       return

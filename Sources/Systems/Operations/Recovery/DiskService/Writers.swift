@@ -16,6 +16,7 @@ extension ResourceStore {
     return writers
   }
 
+  /// Returns the users that can write to a volume. For any other kind it returns the resource itself.
   private func directWriters(of key: ResourceKey) async throws -> [ResourceKey] {
     guard key.kind == V1.Volume.kind else { return [key] }
     let writers = try await users(of: key).filter { user in

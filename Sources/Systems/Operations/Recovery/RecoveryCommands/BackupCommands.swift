@@ -28,7 +28,7 @@ enum BackupCommands {
 
   /// Posts a request and returns its result. Progress goes to standard error: on one line on a terminal, and otherwise
   /// every ten seconds.
-  private static func follow(_ path: String, body: JSON? = nil, _ client: APIClient) async throws -> JSON {
+  private static func postShowingProgress(_ path: String, body: JSON? = nil, _ client: APIClient) async throws -> JSON {
     let clearLine = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : nil
     var shownAt = ContinuousClock.now
     var result: JSON?
@@ -50,7 +50,7 @@ enum BackupCommands {
     options: [.json],
     operands: [nameOperand]
   ) { arguments in
-    let run = V1.BackupRun(try await follow(path(arguments, "runs"), APIClient(arguments)))
+    let run = V1.BackupRun(try await postShowingProgress(path(arguments, "runs"), APIClient(arguments)))
     for text in run.warnings + run.problems { Output.error(Readable.whole(text)) }
     let text =
       "backup \(run.id) completed: \(Readable.bytes(run.addedBytes)) of new data, longest pause \(run.pauseMilliseconds) ms\n"
@@ -73,7 +73,7 @@ enum BackupCommands {
 
   private static let verify = Command("verify", "Read and check all data in the repository", operands: [nameOperand]) {
     arguments in
-    _ = try await follow(path(arguments, "verifications"), APIClient(arguments))
+    _ = try await postShowingProgress(path(arguments, "verifications"), APIClient(arguments))
     try Output.write("no errors were found\n")
     return 0
   }
@@ -100,7 +100,7 @@ enum BackupCommands {
     for (field, option) in ["as": "as", "from": "from", "owner": "of", "node": "node"] {
       body[field] = arguments.value(option).map(JSON.string)
     }
-    let resource = try await follow(path(arguments, "restores"), body: .object(body), client)
+    let resource = try await postShowingProgress(path(arguments, "restores"), body: .object(body), client)
     try await RecoveryCommands.waitAndReport(resource, arguments.value("of").map(client.acting) ?? client)
     return 0
   }

@@ -22,6 +22,7 @@ enum TrashCommands {
     return answer
   }
 
+  /// Returns an item as `KIND/NAME`, with the kind in lower case.
   private static func title(_ item: V1.Trash.Item) -> String { Readable.line("\(item.kind.lowercased())/\(item.name)") }
   private static func path(_ item: V1.Trash.Item) -> String { "/v1/trash/" + APIClient.segment(item.id) }
 

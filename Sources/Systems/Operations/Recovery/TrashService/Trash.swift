@@ -17,7 +17,12 @@ import System
 ///
 /// Data is moved back when the store declares its uid on this node again. The entry is written before data moves in and
 /// removed after it has moved out, so the daemon can be killed at any point.
+///
+/// Three words recur. A *hold* keeps a resource from running while its data is in the trash. A *claim*
+/// keeps the sweep from erasing an entry that is about to be restored. The *sweep* periodically erases the entries that
+/// have expired or exceed the limits.
 public actor Trash {
+  /// The suffix of a folder that is being erased. Such folders are removed when the daemon starts.
   private static let erasingSuffix = ".erasing"
   /// The name of the folder in ``DataOwner/trash`` into which a backup is downloaded. Nothing is erased to make room
   /// for it.
@@ -25,41 +30,47 @@ public actor Trash {
   /// How long an entry is protected from erasure after it is claimed for a restore.
   private static let claimDuration = Duration.seconds(600)
 
-  private struct Scope: Hashable {
+  /// The key of ``declaredUIDCache``: one kind of resource of one user.
+  private struct KindAndOwner: Hashable {
     var kind: String
     var owner: ExactString
   }
 
   private let settings: TrashSettings
+  /// The folder with one file for each entry. The data itself is elsewhere; see ``folder(of:)``.
   private let directory: String
   private let store: ResourceStore
   private let membership: Membership
   /// The services that own data, by kind.
-  private let owners: [String: any DataOwner]
+  private let dataOwners: [String: any DataOwner]
   private let kinds: KindRegistry
   /// The kinds whose drivers do not list their data.
   private let unlistedKinds: Set<String>
   private let images: TrashedImages?
   private let logger = Logger("trash")
+  /// The control loop. It is `nil` until ``run(_:)`` is called.
   private var controller: Controller?
+  /// The entries, by the uid of their resource.
   private var entries: [String: TrashEntry] = [:]
-  /// The uids whose files are being moved or erased.
-  private var busy: Set<String> = []
-  /// The entries that are about to be restored, each with the time until which it is protected.
-  private var claims: [String: ContinuousClock.Instant] = [:]
+  /// The uids whose files are being moved into or out of the trash.
+  private var busyUIDs: Set<String> = []
+  /// The time until which each claimed entry is protected from the sweep, by uid.
+  private var claimDeadlines: [String: ContinuousClock.Instant] = [:]
   /// A cache of the uids that the store declared at a revision. It is dropped after each sweep.
-  private var declared: [Scope: (revision: Int64, uids: Set<String>)] = [:]
+  private var declaredUIDCache: [KindAndOwner: (revision: Int64, uids: Set<String>)] = [:]
   private let sweeps = WorkQueue<Never>()
 
   private nonisolated let executor = QueueExecutor("aether.trash")
   public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
+  /// Loads the entries from disk, and registers an initial hold for each. It also releases the images that are held for
+  /// entries which no longer exist.
   init(_ settings: TrashSettings, _ context: ServiceContext) throws {
     self.settings = settings
     directory = context.folders.state + "/trash"
     store = context.store
     membership = context.membership
-    owners = context.dataOwners
+    dataOwners = context.dataOwners
     let controlled = context.services.flatMap { type(of: $0).kinds }
     kinds = KindRegistry(controlled.map(\.definition))
     unlistedKinds = Set(controlled.filter { !$0.listsData }.map(\.definition.kind))
@@ -80,12 +91,13 @@ public actor Trash {
 
   /// Returns the service whose trash folder holds a resource's data. Images use that of cells, since they are on the
   /// same disk as the cells' writable layers.
-  private func owner(of resource: Resource) -> (any DataOwner)? {
-    owners[resource.kind == TrashedImages.kind ? V1.Cell.kind : resource.kind]
+  private func dataOwner(of resource: Resource) -> (any DataOwner)? {
+    dataOwners[resource.kind == TrashedImages.kind ? V1.Cell.kind : resource.kind]
   }
 
+  /// Returns the path of the folder that holds a resource's data while it is in the trash.
   private func folder(of resource: Resource) throws(APIError) -> String {
-    guard let owner = owner(of: resource) else {
+    guard let owner = dataOwner(of: resource) else {
       throw APIError(.unimplemented, "this version does not know the kind \(resource.kind)")
     }
     return "\(owner.trash)/\(resource.metadata.uid)"
@@ -93,68 +105,77 @@ public actor Trash {
 
   // MARK: Moving data in
 
+  /// Returns whether a deleted resource has data on this node that is to be kept. It is `false` if the trash is turned
+  /// off, or if the resource skips the trash or removes itself.
+  private func belongsInTrash(_ resource: Resource) -> Bool {
+    guard !resource.metadata.skipsTrash, settings.keep > .zero, !resource.removesItself else { return false }
+    return kinds[resource.kind]?.keepsData(resource) == true && !membership.wouldRepresent(resource)
+  }
+
   /// Moves the data of a deleted resource to the trash, unless it is meant to be erased immediately.
   ///
   /// - Returns: Whether the trash has an entry for the resource.
-  func take(_ resource: Resource) async throws -> Bool {
+  func moveIn(dataOf resource: Resource) async throws -> Bool {
     let uid = resource.metadata.uid
-    guard let owner = owners[resource.kind], !owner.skipsTrash, !resource.metadata.skipsTrash, settings.keep > .zero,
-      !resource.removesItself, kinds[resource.kind]?.keepsData(resource) == true,
-      !membership.wouldRepresent(resource)
-    else { return entries[uid] != nil }
-    guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being restored") }
-    defer { busy.remove(uid) }
+    guard let owner = dataOwners[resource.kind], !owner.skipsTrash, belongsInTrash(resource) else {
+      return entries[uid] != nil
+    }
+    guard busyUIDs.insert(uid).inserted else { throw APIError(.conflict, "it is being restored") }
+    defer { busyUIDs.remove(uid) }
     try await owner.retire(resource)
     let files = try await owner.files(of: resource).filter { Files.exists($0.value) }
     guard !files.isEmpty else { return entries[uid] != nil }
     var item = TrashItem(resource)
     item.files = files
-    try add(item)
+    try writeEntryAndMoveFiles(item)
     return true
   }
 
-  /// Moves files that a service has collected to the trash, unless the trash is turned off.
-  func keep(_ item: TrashItem) async throws {
+  /// Moves files that a service has collected to the trash, and puts a hold on their resource. It does nothing if the
+  /// trash is turned off.
+  func moveIn(_ item: TrashItem) async throws {
     guard settings.keep > .zero else { return }
-    try add(item)
+    try writeEntryAndMoveFiles(item)
     await controller?.hold([item.resource.metadata.uid: .trash])
   }
 
-  private func add(_ item: TrashItem) throws {
+  /// Writes an item's entry, moves those of its files that are not in the trash yet, and schedules a sweep.
+  private func writeEntryAndMoveFiles(_ item: TrashItem) throws {
     // Even the folders need space, so on a full disk some is borrowed from the reserve.
-    let giveBack = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
-    defer { giveBack?() }
+    let returnBorrowedSpace = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
+    defer { returnBorrowedSpace?() }
     let folder = try folder(of: item.resource)
-    try record(item)
+    try writeEntry(item)
     try Files.makeDirectories(folder, mode: 0o700)
     for (name, source) in item.files where !Files.exists("\(folder)/\(name)") {
-      try Self.move(source, to: "\(folder)/\(name)")
+      try Self.moveOrLink(source, to: "\(folder)/\(name)")
     }
     sweeps.wake()
   }
 
-  /// Finishes interrupted deletions before the control loop starts, since the loop sends no removal for data that a
-  /// driver does not list.
+  /// Calls ``finishDeletion(of:)`` for every resource of ``unlistedKinds`` whose deletion was interrupted. It runs
+  /// before the control loop starts, since the loop sends no removal for data that a driver does not list.
   func finishDeletions() async {
-    for kind in unlistedKinds where owners[kind] != nil {
+    for kind in unlistedKinds where dataOwners[kind] != nil {
       await loggingErrors("finish a deletion") {
         for resource in try await store.all(kind: kind, passing: .deleting) { await finishDeletion(of: resource) }
       }
     }
   }
 
-  /// Moves the data of a deleted resource to the trash and releases it, if its driver does not list data.
+  /// Moves the data of a deleted resource to the trash, and tells its service that the resource has left. It does
+  /// nothing unless the kind is one of ``unlistedKinds``.
   ///
-  /// - Returns: `false` if that has failed.
+  /// - Returns: `false` if a step has failed. The error is logged.
   @discardableResult
   func finishDeletion(of resource: Resource) async -> Bool {
-    guard unlistedKinds.contains(resource.kind), let owner = owners[resource.kind] else { return true }
+    guard unlistedKinds.contains(resource.kind), let owner = dataOwners[resource.kind] else { return true }
     let uid = resource.metadata.uid
-    // The control loop also finds some of these, such as snapshots, and tries until it succeeds.
-    guard !busy.contains(uid) else { return true }
+    // The control loop also finds some of these resources, such as snapshots, and retries until it succeeds.
+    guard !busyUIDs.contains(uid) else { return true }
     var isFinished = false
     await loggingErrors("finish a deletion") {
-      if try await take(resource) {
+      if try await moveIn(dataOf: resource) {
         membership.initialHolds.withLock { $0[uid] = .trash }
         await controller?.hold([uid: .trash])
       }
@@ -166,7 +187,7 @@ public actor Trash {
 
   /// Moves a folder into the trash. A file is hard-linked instead, so that the driver still finds it when it removes
   /// it.
-  private static func move(_ source: String, to target: String) throws {
+  private static func moveOrLink(_ source: String, to target: String) throws {
     let parent = String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)])
     try Files.makeDirectories(parent, mode: 0o700)
     guard (Files.isDirectory(source) ? rename(source, target) : link(source, target)) == 0 else {
@@ -175,18 +196,19 @@ public actor Trash {
     try Files.sync(directory: parent)
   }
 
-  /// Takes in data from a backup, for a resource that is about to be declared.
+  /// Moves a folder that was downloaded from a backup into the trash, and claims the new entry. The data is restored
+  /// from there once `resource` is declared.
   ///
   /// - Parameter source: A folder on the same file system as the data of the resource's service.
   public func put(_ source: String, for resource: Resource) async throws {
-    claims[resource.metadata.uid] = .now + Self.claimDuration
-    try record(TrashItem(resource))
-    try Self.move(source, to: folder(of: resource))
+    claimDeadlines[resource.metadata.uid] = .now + Self.claimDuration
+    try writeEntry(TrashItem(resource))
+    try Self.moveOrLink(source, to: folder(of: resource))
     await controller?.hold([resource.metadata.uid: .trash])
   }
 
   /// Writes an entry durably, and holds the image that it needs.
-  private func record(_ item: TrashItem) throws {
+  private func writeEntry(_ item: TrashItem) throws {
     var entry = TrashEntry(
       resource: item.resource, deletedAt: .now(), parts: item.parts.map(TrashEntry.Part.resource), name: item.name)
     if let digest = item.image { try images?.hold(digest, for: entry) }
@@ -198,16 +220,17 @@ public actor Trash {
 
   // MARK: Requests
 
-  /// Returns entries in the form of the API.
+  /// Returns entries as items of `GET /v1/trash`. It first measures them, and erases those of pruned images.
   ///
   /// - Parameters:
-  ///   - owner: The owner whose entries are wanted, or `nil` for all owners.
+  ///   - owner: The owner whose entries are wanted, or `nil` for all dataOwners.
   ///   - uid: The only entry that is wanted, or `nil` for all.
   func list(owner: String?, uid: String?) async -> [JSON] {
-    await measure(uid.map { [$0] } ?? Array(entries.keys))
+    await updateSizesAndErasePrunedImages(uid.map { [$0] } ?? Array(entries.keys))
+    // The entries may have changed while they were measured.
     let uids = uid.map { [$0] } ?? Array(entries.keys)
-    return uids.compactMap { entries[$0] }.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }.map {
-      entry in
+    let wanted = uids.compactMap { entries[$0] }.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }
+    return wanted.map { entry in
       [
         "id": .string(entry.uid), "kind": .string(entry.resource.kind), "name": .string(entry.resource.metadata.name),
         "owner": .string(entry.resource.metadata.owner), "bytes": .integer(entry.bytes ?? 0),
@@ -222,32 +245,34 @@ public actor Trash {
     entries.values.filter { $0.resource.metadata.owner.isExactly(owner) }.compactMap { try? folder(of: $0.resource) }
   }
 
-  /// Returns an entry, and protects it from the limits of the trash for ``claimDuration``.
+  /// Returns an entry, and protects it from the sweep for ``claimDuration``. It throws if the entry or its data is
+  /// missing.
   func claim(_ uid: String) throws -> TrashEntry {
     guard let entry = entries[uid], Files.exists(try folder(of: entry.resource)) else {
       throw APIError(.notFound, "the data of \(uid.prefix(80)) is not in the trash, or its disk is not mounted")
     }
-    claims[uid] = .now + Self.claimDuration
+    claimDeadlines[uid] = .now + Self.claimDuration
     return entry
   }
 
+  /// Gives a deleted image the name `name`, or its former names if that is `nil`, and removes its entry.
   func restoreImage(_ uid: String, as name: String?) async throws {
     let entry = try claim(uid)
     try await images?.restore(entry, as: name)
     try Files.removeTree(folder(of: entry.resource))
-    try await forget(uid)
+    try await removeEntry(uid)
   }
 
   /// Erases an entry and its data. It throws if the resource has been declared again or its data is being moved.
   func erase(_ uid: String, because reason: String) async throws {
     guard let entry = entries[uid] else { return }
-    guard try await !isDeclared(entry), entries[uid] != nil, !busy.contains(uid) else {
+    guard try await !isDeclared(entry), entries[uid] != nil, !busyUIDs.contains(uid) else {
       throw APIError(.conflict, "\(entry.resource.metadata.name) is being moved; try again")
     }
     // The folder is renamed first, so that half-erased data can never be restored.
     let folder = try folder(of: entry.resource)
     try Files.move(folder, over: folder + Self.erasingSuffix)
-    try await forget(uid)
+    try await removeEntry(uid)
     logger.info("erasing data: \(reason)", ["resource": .init(entry.resource.key), "uid": .string(uid)])
     try await Thread.attempt(name: "trash") { try Files.removeTree(folder + Self.erasingSuffix) }
   }
@@ -255,20 +280,20 @@ public actor Trash {
   /// Returns whether the store declares the entry's uid, under any name. The store is read again only after a write,
   /// since entries are erased by the thousand.
   private func isDeclared(_ entry: TrashEntry) async throws -> Bool {
-    let scope = Scope(kind: entry.resource.kind, owner: ExactString(entry.resource.metadata.owner))
+    let scope = KindAndOwner(kind: entry.resource.kind, owner: ExactString(entry.resource.metadata.owner))
     let revision = store.revision
-    if let cached = declared[scope], cached.revision == revision { return cached.uids.contains(entry.uid) }
+    if let cached = declaredUIDCache[scope], cached.revision == revision { return cached.uids.contains(entry.uid) }
     let stored = try await store.all(kind: scope.kind, owner: scope.owner.text)
     let uids = Set(stored.filter { !$0.isDeleting }.map(\.metadata.uid))
-    declared[scope] = (revision, uids)
+    declaredUIDCache[scope] = (revision, uids)
     return uids.contains(entry.uid)
   }
 
-  /// Removes an entry whose data is gone, and releases its resource and its image.
-  private func forget(_ uid: String) async throws {
+  /// Removes an entry whose data is gone, and releases the holds on its resource and its image.
+  private func removeEntry(_ uid: String) async throws {
     try Files.removeTree("\(directory)/\(uid)")
     let entry = entries.removeValue(forKey: uid)
-    claims[uid] = nil
+    claimDeadlines[uid] = nil
     try Files.sync(directory: directory)
     await controller?.release([uid])
     if let entry { try await images?.release(entry) }
@@ -280,14 +305,8 @@ public actor Trash {
   func run(_ controller: Controller) async {
     self.controller = controller
     await controller.hold(entries.mapValues { _ in .trash })
-    async let following: Void = followStore()
-    for trash in Set(owners.values.map(\.trash)) where Files.exists(trash) {
-      await loggingErrors("finish erasing") {
-        for name in try Files.names(in: trash) where name.hasSuffix(Self.erasingSuffix) {
-          try await Thread.attempt(name: "trash") { try Files.removeTree("\(trash)/\(name)") }
-        }
-      }
-    }
+    async let following: Void = restoreDataOnStoreChanges()
+    await finishInterruptedErasures()
     sweeps.wake()
     // Deletions often come by the thousand, so sweeps are spaced out.
     await sweeps.run(pause: .milliseconds(500)) { _ in
@@ -297,32 +316,47 @@ public actor Trash {
     await following
   }
 
-  /// Watches the store for resources whose data is in the trash. After a failure it starts over, which retries whatever
-  /// is not back yet.
-  private func followStore() async {
-    await store.follow(logger: logger) {
-      var resources: [Resource] = []
-      for kind in Set(entries.values.map(\.resource.kind)) { resources += try await store.all(kind: kind) }
-      try await putBack(resources)
-    } take: { changes in
-      try await putBack(changes.map(\.resource))
+  /// Removes the half-erased folders and the unfinished download that an earlier daemon has left in the trash.
+  private func finishInterruptedErasures() async {
+    for trash in Set(dataOwners.values.map(\.trash)) where Files.exists(trash) {
+      await loggingErrors("finish erasing") {
+        for name in try Files.names(in: trash) where name.hasSuffix(Self.erasingSuffix) {
+          try await Thread.attempt(name: "trash") { try Files.removeTree("\(trash)/\(name)") }
+        }
+      }
     }
   }
 
-  /// Moves the data of these resources back. A failure does not hold up the others, and is thrown at the end.
-  private func putBack(_ resources: [Resource]) async throws {
+  /// Watches the store, and restores the data of each resource in the trash that is declared again. After a failure it
+  /// starts over, which retries whatever is not back yet.
+  private func restoreDataOnStoreChanges() async {
+    await store.follow(logger: logger) {
+      var resources: [Resource] = []
+      for kind in Set(entries.values.map(\.resource.kind)) { resources += try await store.all(kind: kind) }
+      try await restoreData(resources)
+    } take: { changes in
+      try await restoreData(changes.map(\.resource))
+    }
+  }
+
+  /// Restores the data of those resources that have an entry. A failure does not stop the others; the last error is
+  /// thrown at the end.
+  private func restoreData(_ resources: [Resource]) async throws {
     var failure: (any Error)?
     for resource in resources where entries[resource.metadata.uid] != nil {
-      do { try await putBack(resource.key, uid: resource.metadata.uid) } catch { failure = error }
+      do { try await restoreDataIfDeclared(resource.key, uid: resource.metadata.uid) } catch { failure = error }
     }
     if let failure { throw failure }
   }
 
-  private func putBack(_ key: ResourceKey, uid: String) async throws {
+  /// Moves a resource's data back to its service and removes the entry, if the store declares this uid on this node. If
+  /// the data cannot be moved, the resource stays on hold with the error as its message.
+  private func restoreDataIfDeclared(_ key: ResourceKey, uid: String) async throws {
     guard let resource = try await store.find(key), resource.metadata.uid == uid, !resource.isDeleting,
-      membership.hosts(resource), let owner = owners[key.kind], entries[uid] != nil, busy.insert(uid).inserted
+      membership.hosts(resource), let owner = dataOwners[key.kind], entries[uid] != nil,
+      busyUIDs.insert(uid).inserted
     else { return }
-    defer { busy.remove(uid) }
+    defer { busyUIDs.remove(uid) }
     let folder = try folder(of: resource)
     do {
       // The control loop must know the resource first, or it would treat the data as orphaned.
@@ -339,15 +373,16 @@ public actor Trash {
       throw error
     }
     try Files.removeTree(folder)
-    try await forget(uid)
+    try await removeEntry(uid)
   }
 
   // MARK: Limits
 
   /// Erases the entries that have expired or exceed the limits, in the order of ``TrashEntry/erasureOrder``.
   private func sweep() async {
-    defer { declared = [:] }
-    await measure(Array(entries.keys))
+    defer { declaredUIDCache = [:] }
+    await updateSizesAndErasePrunedImages(Array(entries.keys))
+    // Both totals cover the current entry and those after it in the order.
     var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
     var count = entries.count
     for entry in entries.values.sorted(by: { $0.erasureOrder < $1.erasureOrder }) where !Task.isCancelled {
@@ -355,10 +390,12 @@ public actor Trash {
         bytes -= entry.bytes ?? 0
         count -= 1
       }
-      let isClaimed = claims[entry.uid].map { $0 >= .now } ?? false
-      guard !isClaimed, !busy.contains(entry.uid), let owner = owner(of: entry.resource) else { continue }
+      let isClaimed = claimDeadlines[entry.uid].map { $0 >= .now } ?? false
+      guard !isClaimed, !busyUIDs.contains(entry.uid), let owner = dataOwner(of: entry.resource) else {
+        continue
+      }
       let isDownloading = Files.exists("\(owner.trash)/\(Self.downloadName)")
-      // There is no space to read if the disk is not mounted.
+      // `DiskSpace` is `nil` if the disk is not mounted.
       guard !isDownloading, let space = DiskSpace(at: owner.trash),
         let reason = settings.reasonToErase(age: .now() - entry.deletedAt, count: count, bytes: bytes, space: space)
       else { continue }
@@ -366,9 +403,10 @@ public actor Trash {
     }
   }
 
-  /// Fills in the sizes of these entries, and erases those of images that have been pruned.
-  private func measure(_ uids: [String]) async {
-    for entry in uids.compactMap({ entries[$0] }) where entry.isImage && claims[entry.uid] == nil {
+  /// Fills in the missing sizes of these entries. An unclaimed entry of an image that has been pruned is erased
+  /// instead.
+  private func updateSizesAndErasePrunedImages(_ uids: [String]) async {
+    for entry in uids.compactMap({ entries[$0] }) where entry.isImage && claimDeadlines[entry.uid] == nil {
       if entry.bytes != nil, images?.store.heldImage(of: TrashedImages.holder(entry)) != nil { continue }
       if let image = images?.image(of: entry) {
         entries[entry.uid]?.bytes = Int64(image.byteCount)
@@ -377,7 +415,7 @@ public actor Trash {
       }
     }
     var folders: [String: String] = [:]
-    for entry in uids.compactMap({ entries[$0] }) where entry.bytes == nil && !busy.contains(entry.uid) {
+    for entry in uids.compactMap({ entries[$0] }) where entry.bytes == nil && !busyUIDs.contains(entry.uid) {
       folders[entry.uid] = try? folder(of: entry.resource)
     }
     guard !folders.isEmpty else { return }
@@ -391,7 +429,7 @@ public actor Trash {
     for (uid, bytes) in sizes { entries[uid]?.bytes = bytes }
   }
 
-  /// Runs `work`, and only logs a failure.
+  /// Runs `work`, and logs an error as "cannot PURPOSE" instead of throwing it.
   private func loggingErrors(_ purpose: String, _ work: () async throws -> Void) async {
     do { try await work() } catch {
       if !Task.isCancelled { logger.warning("cannot " + purpose, ["error": .init(error)]) }

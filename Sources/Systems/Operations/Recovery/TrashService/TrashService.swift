@@ -21,7 +21,7 @@ public final class TrashService: Service, DataTrash {
   private let eraseCall: NodeCall
   private let restoreImageCall: NodeCall
   /// The ids of the items that a request is working on.
-  private let busy = Mutex<Set<String>>([])
+  private let busyIDs = Mutex<Set<String>>([])
 
   public init(_ settings: TrashSettings, _ context: ServiceContext) async throws {
     let trash = try Trash(settings, context)
@@ -44,8 +44,11 @@ public final class TrashService: Service, DataTrash {
     for owner in context.dataOwners.values { owner.use(self) }
   }
 
-  public func keep(_ item: TrashItem) async throws { try await trash.keep(item) }
-  public func take(_ deleted: Resource) async throws -> Bool { try await trash.take(deleted) }
+  /// Moves files that a service has collected to the trash, unless the trash is turned off.
+  public func keep(_ item: TrashItem) async throws { try await trash.moveIn(item) }
+  /// Moves the data of a deleted resource to the trash, unless it is meant to be erased immediately. Returns whether
+  /// the trash has an entry for the resource.
+  public func take(_ deleted: Resource) async throws -> Bool { try await trash.moveIn(dataOf: deleted) }
   public func finishDeletion(of deleted: Resource) async -> Bool { await trash.finishDeletion(of: deleted) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -168,10 +171,10 @@ public final class TrashService: Service, DataTrash {
       throw APIError(.notFound, "\"\(id.prefix(80))\" is not in the trash")
     }
     try gateway.authorize(action, kind: item.kind, name: item.name, by: caller)
-    guard busy.withLock({ $0.insert(id).inserted }) else {
+    guard busyIDs.withLock({ $0.insert(id).inserted }) else {
       throw APIError(.conflict, "another request is working on it")
     }
-    defer { busy.withLock { _ = $0.remove(id) } }
+    defer { busyIDs.withLock { _ = $0.remove(id) } }
     return try await body(item, caller)
   }
 }

@@ -9,6 +9,7 @@ final class MoveWatch: Sendable {
 
   private let state = Monitor((changeCount: 0, hasMoves: false))
 
+  /// Records that the set of moves has changed, which triggers a review if there are any.
   func noteChange(hasMoves: Bool) { state.update { $0 = ($0.changeCount + 1, hasMoves) } }
 
   func untilThereAreMoves() async throws { try await state.wait { $0.hasMoves } }

@@ -7,7 +7,8 @@ import NodeAPI
 /// A machine as the cell, process and volume that become its pod and its claim. They have its key, so that what is
 /// refused names it.
 struct MachineParts {
-  /// A container's root does not last, and a pod that is not privileged cannot make a volume its root.
+  /// The path at which the machine's disk is mounted. A container's root does not last, and a pod that is not
+  /// privileged cannot make a volume its root.
   static let diskPath = "/data"
   static let container = "machine"
 
@@ -18,16 +19,17 @@ struct MachineParts {
   var memoryBytes: Int64 { spec.memory ?? 512 << 20 }
   var cpus: Int64 { spec.cpus ?? 1 }
 
-  /// `nil` for one that goes with its process, unless it asks for a disk.
+  /// The volume for the machine's disk. It is `nil` for a machine with `autoRemove` that does not ask for a disk.
   var volume: Part<V1.Volume>? {
     spec.autoRemove == true && spec.disk == nil ? nil : Part(of: machine, spec: V1.Volume.Spec(size: spec[.disk]))
   }
 
-  /// The pod's name follows from this one, as from the first process of any workload.
+  /// The key of the machine's pod. It is named after the machine, as any other workload's is after its first process.
   var podKey: ObjectKey { Workload.key(ofPod: machine) }
 
+  /// Returns the machine as a workload with two containers: one that installs `aether-agent`, and the machine's own.
   func workload(_ settings: KubernetesSettings) throws(Refusal) -> Workload {
-    try check()
+    try refuseUnsupportedFields()
     guard let toolbox = settings.image else {
       throw Refusal(
         machine.key, "the pod", "needs aether-agent from Aether's image", "set kubernetes.image of the daemon")
@@ -58,7 +60,7 @@ struct MachineParts {
     return Workload(cell: cell, containers: [installer, main], ownClaim: volume.map { ObjectKey(claimOf: $0).name })
   }
 
-  private func check() throws(Refusal) {
+  private func refuseUnsupportedFields() throws(Refusal) {
     let fields = machine.fields
     if let state = fields["state"].json?.stringValue, state != "running", state != "stopped" {
       throw fields["state"].refusal("is \(state), but Kubernetes cannot halt or save a pod", "use running or stopped")

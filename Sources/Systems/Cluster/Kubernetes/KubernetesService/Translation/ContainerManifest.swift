@@ -7,7 +7,8 @@ struct Limits: Equatable {
   var millicores: Int64?
   var memoryBytes: Int64?
 
-  /// Without `requests`, Kubernetes reserves as much as the limits allow.
+  /// The container's `resources`, or `nil` if it has no limits. Without `requests`, Kubernetes reserves as much as the
+  /// limits allow.
   var json: JSON? {
     let limits = JSON.object([:]).with([
       "cpu": millicores.map { .string("\($0)m") }, "memory": memoryBytes.map { .string("\($0)") },
@@ -26,7 +27,8 @@ extension V1.Cell.Spec.Limits: CPUAndMemoryLimits {}
 extension V1.Process.Spec.Limits: CPUAndMemoryLimits {}
 
 extension Workload {
-  /// Kubernetes limits containers, not pods: those without a limit of their own divide what the others leave.
+  /// Returns the CPU and memory limits of a container. Kubernetes limits containers, not pods, so those without a limit
+  /// of their own divide what the others leave of the cell's limit.
   func limits(of container: Container) throws(Refusal) -> Limits {
     func share(_ field: String, least: Int64, _ amount: (any CPUAndMemoryLimits) -> Int64?) throws(Refusal) -> Int64? {
       let own = amount(container.process.spec.limits)
@@ -34,7 +36,8 @@ extension Workload {
       guard let whole else { return own }
       guard !container.isInit, main.count > 1 else { return min(own ?? whole, whole) }
       let declared = main.compactMap { amount($0.process.spec.limits) }
-      let (left, others) = (declared.reduce(whole) { max(-1, $0 - $1) }, Int64(main.count - declared.count))
+      let left = declared.reduce(whole) { max(-1, $0 - $1) }
+      let others = Int64(main.count - declared.count)
       guard left >= others * least else {
         throw cell.fields["limits"][field].refusal(
           "is less than its containers need together, and on Kubernetes they cannot share it", "raise it")
@@ -47,7 +50,7 @@ extension Workload {
 }
 
 extension Workload.Container {
-  /// `nil`: as the image says.
+  /// Returns the ids of the user and group that the container runs as. `nil` leaves the choice to the image.
   func identity(_ settings: KubernetesSettings) throws(Refusal) -> (user: Int64?, group: Int64?) {
     let (field, isRestricted) = (process.fields["user"], settings.podSecurity == .restricted)
     let ids =
@@ -62,7 +65,7 @@ extension Workload.Container {
     return (user, ids.dropFirst().first ?? process.spec.group ?? user)
   }
 
-  /// An item of `containers`, without its limits and mounts.
+  /// Returns the container's item of the pod's `containers`, without its limits and mounts.
   func manifest(_ settings: KubernetesSettings) throws(Refusal) -> JSON {
     let (spec, root) = (process.spec, cell.spec.root)
     let (user, group) = try identity(settings)
@@ -92,7 +95,8 @@ extension Workload.Container {
   /// Marks the process of a run whose client has input for it.
   static let inputAnnotation = "aether/input"
 
-  /// Where the process could be root anyway, a setuid program gives it nothing more.
+  /// Returns whether setuid programs may gain privileges in the container. Where the process could be root anyway, such
+  /// a program gives it nothing more.
   private func allowsSetuid(_ settings: KubernetesSettings) throws(Refusal) -> Bool {
     let spec = cell.spec
     guard spec.container == true else { return false }
@@ -104,7 +108,8 @@ extension Workload.Container {
     return false
   }
 
-  /// Those of root. Kubernetes gives them to another user only through setuid programs and file capabilities.
+  /// Returns the capabilities that root has in the container. Kubernetes gives them to another user only through setuid
+  /// programs and file capabilities.
   private func capabilities(_ settings: KubernetesSettings, allowsSetuid: Bool) throws(Refusal) -> [String] {
     let allowed = settings.podSecurity == .restricted ? ["NET_BIND_SERVICE"] : Hardening.baselineCapabilities
     func names(_ list: String, accepted: [String]) throws(Refusal) -> [String] {
@@ -127,6 +132,7 @@ extension Workload.Container {
     return own + allowed.filter { allowsSetuid && setuid.contains($0) && !own.contains($0) }
   }
 
+  /// Translates one of the process's probes for Kubernetes. Returns `nil` if the process has none in that role.
   private func probe(_ role: V1.Process.Spec.Probes.Field) -> JSON? {
     guard let json = process.spec.probes?[role] else { return nil }
     let probe = V1.Process.Spec.Probes.Readiness(json)
@@ -148,6 +154,6 @@ extension Workload.Container {
 }
 
 extension Duration {
-  /// Rounded up.
+  /// The duration in seconds, rounded up.
   var wholeSeconds: Int64 { (self + .milliseconds(999)).components.seconds }
 }

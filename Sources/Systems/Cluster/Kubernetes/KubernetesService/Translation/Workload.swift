@@ -5,17 +5,21 @@ import JSON
 import Model
 import OperationsSchema
 
-/// What becomes one pod: the cell of a replica with its containers, or any other cell with one of its processes.
+/// The resources that become one Kubernetes pod: the cell of a replica with its containers, or any other cell with one
+/// of its processes.
 struct Workload {
   struct Container {
-    /// As Kubernetes knows it.
+    /// The container's name in Kubernetes.
     let name: String
     let cell: Part<V1.Cell>
     let process: Part<V1.Process>
     var isInit = false
 
     init(_ name: String, cell: Part<V1.Cell>, process: Part<V1.Process>, isInit: Bool = false) {
-      (self.name, self.cell, self.process, self.isInit) = (Names.label(name), cell, process, isInit)
+      self.name = Names.label(name)
+      self.cell = cell
+      self.process = process
+      self.isInit = isInit
     }
 
     var policy: String { process.spec.restart.policy.rawValue }
@@ -24,19 +28,21 @@ struct Workload {
   }
 
   let cell: Part<V1.Cell>
-  /// In the order of their start.
+  /// The containers, in the order in which they start.
   let containers: [Container]
-  /// The claim of a machine, for which no resource of the kind Volume stands.
+  /// The name of a machine's persistent volume claim, which has no resource of the kind Volume.
   var ownClaim: String?
 
+  /// The containers other than the init containers.
   var main: [Container] { containers.filter { !$0.isInit } }
-  /// Kubernetes has one for the whole pod.
+  /// The restart policy of the last container, since Kubernetes has one policy for the whole pod.
   var policy: String { containers.last?.policy ?? "always" }
   var hasEnded: Bool {
     main.allSatisfy(\.hasEnded) || containers.contains { $0.isInit && $0.hasEnded && $0.process.phase == "Failed" }
   }
 
-  /// Each process of a cell has a pod of its own, so that the logs of those that have ended stay.
+  /// Returns the key of the pod that is named after a resource. Each process of a cell has a pod of its own, so that
+  /// the logs of those that have ended stay.
   static func key(ofPod named: some ResourceView) -> ObjectKey {
     ObjectKey(.pod, Names.object(named.untyped.metadata.name, named.untyped.metadata.uid))
   }
@@ -46,8 +52,8 @@ struct Workload {
     return Self.key(ofPod: process)
   }
 
-  /// Changes with all that needs a new pod. It is made from what users declare, so that neither an upgrade nor a changed
-  /// setting replaces running pods.
+  /// A digest of everything whose change needs a new pod. It is made from what users declare, so that neither an
+  /// upgrade nor a changed setting replaces running pods.
   var fingerprint: String {
     var parts: [JSON] = [
       cell.spec.only(.limits, .hostname, .sysctls, .emptyDirs, .shmSize, .isolation).json, cell.networkNames.json,
@@ -67,6 +73,7 @@ extension Part<V1.Cell> {
   /// The deployment or pod that this cell is a replica of, or else the cell itself.
   var group: String { spec.replica == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
 
+  /// The cell's attachments to networks, with that of its main network first.
   var memberships: [V1.Cell.Spec.Network.Other] {
     guard let network = spec.network else { return [] }
     return (network.name == nil ? [] : [.init(network.json)]) + network.others
@@ -96,11 +103,12 @@ extension ResourceView {
   /// The member of a status in which we keep what must outlast the daemon.
   var record: V1.KubernetesPlace { untyped.commonStatus.kubernetes ?? .empty }
 
+  /// Returns the key of another resource of the same owner.
   func sibling(_ kind: String, _ name: String) -> ResourceKey {
     ResourceKey(owner: untyped.metadata.owner, kind: kind, name: name)
   }
 
-  /// The secret, config or volume that a mount or a variable names.
+  /// Returns the key of the secret, config or volume that a mount or a variable names.
   func source(of use: V1.Cell.Spec.Mount) -> ResourceKey? {
     use.secret.map { sibling(V1.Secret.kind, $0) } ?? use.config.map { sibling(V1.Config.kind, $0) }
       ?? use.volume.map { sibling(V1.Volume.kind, $0) }
