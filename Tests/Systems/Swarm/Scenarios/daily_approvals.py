@@ -390,7 +390,9 @@ def what_guarded_work_uses_does_not_change_without_its_vote(node):
     node.sh(APPLY, json.dumps(config("reviewed", None)))
     number = held(node, APPLY, work)
     node.sh(APPLY, json.dumps(config("swapped", None)))
-    node.sh(f"aether swarm vote s {number} approve --as ada")
+    # Any event of the swarm makes the node compare versions: this vote, or already the proposal if the node is slow.
+    vote = node.result(f"aether swarm vote s {number} approve --as ada")
+    assert vote.returncode == 0 or f"too late: initiative {number} is superseded" in vote.stderr, vote
     assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {number}", status=1)
 
     number = held(node, APPLY, config("reviewed", "swarm/own"))

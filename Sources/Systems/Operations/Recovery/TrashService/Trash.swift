@@ -390,8 +390,7 @@ public actor Trash {
         bytes -= entry.bytes ?? 0
         count -= 1
       }
-      let isClaimed = claimDeadlines[entry.uid].map { $0 >= .now } ?? false
-      guard !isClaimed, !busyUIDs.contains(entry.uid), let owner = dataOwner(of: entry.resource) else {
+      guard !isClaimed(entry), !busyUIDs.contains(entry.uid), let owner = dataOwner(of: entry.resource) else {
         continue
       }
       let isDownloading = Files.exists("\(owner.trash)/\(Self.downloadName)")
@@ -403,10 +402,12 @@ public actor Trash {
     }
   }
 
+  private func isClaimed(_ entry: TrashEntry) -> Bool { claimDeadlines[entry.uid].map { $0 >= .now } ?? false }
+
   /// Fills in the missing sizes of these entries. An unclaimed entry of an image that has been pruned is erased
   /// instead.
   private func updateSizesAndErasePrunedImages(_ uids: [String]) async {
-    for entry in uids.compactMap({ entries[$0] }) where entry.isImage && claimDeadlines[entry.uid] == nil {
+    for entry in uids.compactMap({ entries[$0] }) where entry.isImage && !isClaimed(entry) {
       if entry.bytes != nil, images?.store.heldImage(of: TrashedImages.holder(entry)) != nil { continue }
       if let image = images?.image(of: entry) {
         entries[entry.uid]?.bytes = Int64(image.byteCount)
