@@ -86,6 +86,18 @@ extension KindRegistry {
     }
   }
 
+  /// Returns whether a resource whose name is below that of `outer` belongs to a pod or deployment outside of `outer`.
+  ///
+  /// - Parameter find: returns the stored resource with a key, if there is one.
+  public func isPartOfOtherWorkload<Failure: Error>(
+    _ resource: Resource, than outer: ResourceKey, find: (ResourceKey) throws(Failure) -> Resource?
+  ) throws(Failure) -> Bool {
+    if container(of: resource.key) == outer || maker(of: resource) == outer { return false }
+    let ancestors = try ancestors(of: resource.key, find: find)
+    guard let outermost = ancestors.last, !ancestors.contains(outer) else { return false }
+    return self[outermost.kind]?.nests != true
+  }
+
   /// Parses the form `SINGULAR/NAME`, such as `pod/shop/db`.
   private func key(_ text: String, owner: String) -> ResourceKey? {
     guard let slash = text.firstIndex(of: "/"), let kind = self[String(text[..<slash])] else { return nil }

@@ -56,13 +56,15 @@ extension ResourceStore {
     }
   }
 
-  /// The keys of the resources of a kind inside another resource (`NAME/…`), at every depth, except those being
-  /// deleted.
+  /// The keys of the resources of a kind that are inside another resource, at every depth, except those being deleted.
   public func keys(of kind: String, inside outer: ResourceKey) async throws(StoreError) -> [ResourceKey] {
     try await map(kind, inside: outer) { $0.isDeleting ? nil : $0.key }
   }
 
-  /// The resources of a kind with names below that of `outer`, including those that are being deleted.
+  /// The resources of a kind that are inside `outer`, at every depth, including those that are being deleted.
+  ///
+  /// Their names begin with that of `outer`. The parts of another workload are left out even if theirs do too, as the
+  /// replicas of the pod `shop/db` do for the pod `shop`.
   public func all(kind: String, inside outer: ResourceKey) async throws(StoreError) -> [Resource] {
     try await map(kind, inside: outer) { $0 }
   }
@@ -71,6 +73,7 @@ extension ResourceStore {
     _ kind: String, inside outer: ResourceKey, _ transform: @escaping @Sendable (Resource) -> Value?
   ) async throws(StoreError) -> [Value] {
     let engine = engine
+    let kinds = kinds
     return try await pool.run(for: outer.owner) { () throws(StoreError) in
       let prefix = StoreKeys.tuple(outer.owner, kind) + outer.name.utf8 + "/".utf8
       var cursor = try stored { () throws(RocksError) in
@@ -79,7 +82,10 @@ extension ResourceStore {
       var values: [Value] = []
       while cursor.next() {
         let resource = try Engine.decode(cursor.value, "a resource of kind \(kind)")
-        if let value = transform(resource) { values.append(value) }
+        let isForeign = try kinds.isPartOfOtherWorkload(resource, than: outer) { key throws(StoreError) in
+          try engine.resource(key)
+        }
+        if !isForeign, let value = transform(resource) { values.append(value) }
       }
       do throws(RocksError) { try cursor.check() } catch { throw StoreError(error) }
       return values

@@ -27,7 +27,7 @@ struct FoundCells {
     let path = directories.configuration(id)
     let bytes: [UInt8]
     do throws(SystemError) { bytes = try Files.read(path) } catch {
-      guard error.errno != ENOENT else { return incomplete.append(id) }
+      if Self.isAbsent(path, after: error) { return incomplete.append(id) }
       if Self.mayRun(id, in: directories) { throw Self.failure(path, error) }
       return unreadable.append(id)
     }
@@ -35,6 +35,12 @@ struct FoundCells {
       if Self.mayRun(id, in: directories) { throw .unreadable(path: path, reason: "it is not the record of this cell") }
       // Records are not synced, so a crash of the host can leave them empty.
       return incomplete.append(id)
+    }
+    // Adoption ends a cell whose supervisor it cannot reach through this directory.
+    do throws(SystemError) { _ = try FileDescriptor.directory(directories.runCell(id)) } catch {
+      guard Self.isAbsent(directories.runCell(id), after: error) else {
+        throw Self.failure(directories.runCell(id), error)
+      }
     }
     var processes: [ProcessConfiguration] = []
     do throws(NodeError) { processes = try Self.processes(in: directories.processes(id)) } catch {
@@ -62,16 +68,30 @@ struct FoundCells {
       _ = try MessageSocket.connected(in: directory, name: "init.sock")
       return true
     } catch {
-      return error.errno != ENOENT && error.errno != ECONNREFUSED
+      return error.errno != ECONNREFUSED && !isAbsent(directories.runCell(id) + "/init.sock", after: error)
     }
   }
 
   /// Lists a directory. One that does not exist is empty.
   private static func names(in directory: String) throws(NodeError) -> [String] {
     do throws(SystemError) { return try Files.names(in: directory) } catch {
-      guard error.errno == ENOENT else { throw failure(directory, error) }
+      guard isAbsent(directory, after: error) else { throw failure(directory, error) }
       return []
     }
+  }
+
+  /// Returns whether an error means that nothing is at a path. A dangling link on the way, such as one to a disk that is
+  /// not mounted, gives the same error.
+  private static func isAbsent(_ path: String, after error: SystemError) -> Bool {
+    guard error.errno == ENOENT else { return false }
+    var nearest = path
+    var status = stat()
+    while lstat(nearest, &status) != 0 {
+      guard errno == ENOENT else { return false }
+      guard let slash = nearest.lastIndex(of: "/"), slash != nearest.startIndex else { return true }
+      nearest = String(nearest[..<slash])
+    }
+    return access(nearest, F_OK) == 0
   }
 
   private static func failure(_ path: String, _ error: SystemError) -> NodeError {

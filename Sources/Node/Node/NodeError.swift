@@ -79,7 +79,7 @@ extension NodeError: CustomStringConvertible {
     case .inUse(let path): "\(path) is in use by another daemon"
     case .unreadable(let path, let reason):
       "cannot read \(path): \(reason). The cells keep running. Repair it and start the daemon again, or delete it to "
-        + "have what it describes stopped and started again"
+        + "have what it describes killed, and restarted if its restart policy says so"
     }
   }
 }

@@ -182,6 +182,33 @@ def a_deletion_spares_what_only_has_a_longer_name(node):
 
 
 @scenario
+def logs_events_and_deletions_leave_out_workloads_with_longer_names(node):
+    start(node)
+
+    def talker(kind, name):
+        command = ["sh", "-c", f"echo I am {name}.; exec sleep 999"]
+        if kind == "Pod":
+            return [document(kind, name, containers=[{"name": "main", "image": "box", "command": command}])]
+        if kind == "Deployment":
+            return [document(kind, name, image="box", process={"command": command})]
+        return [document(kind, name, image="box"), document("Process", f"{name}/main", command=command)]
+
+    for kind, other_kind in [("Pod", "Pod"), ("Deployment", "Deployment"), ("Cell", "Pod"), ("Pod", "Deployment")]:
+        name = f"{kind}-{other_kind}".lower()
+        outer, other = f"{kind.lower()}/{name}", f"{other_kind.lower()}/{name}/db"
+        apply(node, talker(kind, name) + talker(other_kind, f"{name}/db"), "--wait")
+        for target, line in [(other, f"I am {name}/db."), (outer, f"I am {name}.")]:
+            until(lambda target=target, line=line: line in node.sh(f"aether logs {target}"))
+        for verb in ["logs", "events"]:
+            text = node.sh(f"aether {verb} {outer}")
+            assert name in text and "/db" not in text, text
+        replica = node.get(f"cell {name}/db/v1-1")["metadata"]["uid"]
+        node.sh(f"aether delete {kind.lower()} {name}")
+        metadata = node.get(f"cell {name}/db/v1-1")["metadata"]
+        assert metadata["uid"] == replica and "deletedAt" not in metadata, metadata
+
+
+@scenario
 def parts_stand_for_their_workload(node):
     start(node)
     apply(node, shared_documents())

@@ -133,9 +133,9 @@ import Testing
     try await test.finish(node)
   }
 
-  enum Damage: CaseIterable { case unreadable, garbled }
+  enum Damage: CaseIterable { case unreadable, dangling, garbled }
 
-  @Test(arguments: ["cell", "process", "processes"], Damage.allCases)
+  @Test(arguments: ["cell", "process", "processes", "folder", "cells", "sockets"], Damage.allCases)
   func aRecordThatCannotBeReadEndsNoCell(record: String, damage: Damage) async throws {
     let test = try TestNode()
     var node = try await test.start()
@@ -146,18 +146,20 @@ import Testing
     let directories = test.options.directories
     let paths = [
       "cell": directories.configuration("c"), "process": directories.processes("c") + "/p.json",
-      "processes": directories.processes("c"),
+      "processes": directories.processes("c"), "folder": directories.cell("c"), "cells": directories.cells,
+      "sockets": directories.runCell("c"),
     ]
     let path = try #require(paths[record])
     try #require(rename(path, test.directory + "/saved") == 0)
     switch damage {
     // Permissions do not stop root, but a link to itself does.
     case .unreadable: try #require(symlink(path, path) == 0)
+    case .dangling: try #require(symlink(test.directory + "/unmounted", path) == 0)
     case .garbled: try Files.replace(path, with: Array("{".utf8), durable: false)
     }
 
     let error = await #expect(throws: NodeError.self) { _ = try await test.start() }
-    #expect(error?.description.hasPrefix("cannot read \(path): ") == true)
+    #expect(error?.description.hasPrefix("cannot read \(path)") == true)
     unlink(path)
     try #require(rename(test.directory + "/saved", path) == 0)
     node = try await test.start()

@@ -31,16 +31,18 @@ extension CellRoutes {
     }
     let wants = gateway.eventFilter(cell: cell, for: caller)
     guard try request.queryFlag("follow") else {
-      let lines = await gateway.controller.events(owner: caller.user).flatMap { record -> [UInt8] in
+      var lines: [UInt8] = []
+      var others = OtherWorkloads(below: cell, owner: caller.user, gateway: gateway)
+      for record in await gateway.controller.events(owner: caller.user) {
         guard let key = record.key, key.kind == V1.Cell.kind || key.kind == V1.Process.kind,
           let cell = key.kind == V1.Cell.kind ? key.name : ResourceName.parent(key.name), wants(key.owner, cell),
-          gateway.allows(.get, kind: key.kind, name: key.name, by: caller)
-        else { return [] }
+          gateway.allows(.get, kind: key.kind, name: key.name, by: caller), try await !others.contain(cell: cell)
+        else { continue }
         let event = V1.ProcessEvent(
           time: record.at, type: "phase", cell: cell,
           process: key.kind == V1.Process.kind ? ResourceName.leaf(key.name) : nil,
           message: record.message)
-        return event.json.bytes() + [0x0A]
+        lines += event.json.bytes() + [0x0A]
       }
       return HTTPResponse(contentType: "application/x-ndjson", lines)
     }
@@ -51,14 +53,58 @@ extension CellRoutes {
         ? "signals, starts, exits and out-of-memory kills"
         : "starts, exits and out-of-memory kills; `aetherd features` says why the kernel does not report more"
       try await writer.write(JSON.notice("listening", "listening for " + kinds).bytes() + [0x0A])
-      while let element = await events.next() { try await writer.write(element.json.bytes() + [0x0A]) }
+      var others = OtherWorkloads(below: cell, owner: caller.user, gateway: gateway)
+      while let element = await events.next() {
+        if case .event(_, let origin) = element, try await others.contain(cell: origin.cell) { continue }
+        try await writer.write(element.json.bytes() + [0x0A])
+      }
       try Task.checkCancellation()
     }
     return HTTPResponse(status: .ok, headers: ["content-type": "application/x-ndjson"], body: body)
   }
 }
 
+/// The pods and deployments whose names are below that of the selected workload, such as `shop/db` for `shop`. An event
+/// has only the name of its cell, which may be gone by now.
+private struct OtherWorkloads {
+  private static let answersMax = 1024
+
+  private let selected: String?
+  private let owner: String
+  private let gateway: Gateway
+  private var answers: [String: Bool] = [:]
+
+  init(below selected: String?, owner: String, gateway: Gateway) {
+    self.selected = selected
+    self.owner = owner
+    self.gateway = gateway
+  }
+
+  /// Returns whether a cell is part of one of them.
+  mutating func contain(cell: String) async throws -> Bool {
+    guard let selected else { return false }
+    if let answer = answers[cell] { return answer }
+    let makers = try await gateway.possibleMakers(of: V1.Cell.key(owner: owner, name: cell))
+    let answer = makers.contains { $0.metadata.name.count > selected.count }
+    if answers.count >= Self.answersMax { answers = [:] }
+    answers[cell] = answer
+    return answer
+  }
+}
+
 extension Gateway {
+  /// Returns the deployments and pods that may have made a cell or process of which only the name is known.
+  func possibleMakers(of part: ResourceKey) async throws -> [Resource] {
+    var makers: [Resource] = []
+    for container in kinds.possibleContainers(of: part) {
+      for kind in [V1.Deployment.kind, V1.Pod.kind] {
+        let key = ResourceKey(owner: part.owner, kind: kind, name: container.name)
+        if let maker = try await store.find(key) { makers.append(maker) }
+      }
+    }
+    return makers
+  }
+
   /// Selects the caller's cells that the caller may read.
   ///
   /// - Parameter cell: only that one and those in it.

@@ -21,7 +21,7 @@ extension CellRoutes {
     async throws -> HTTPResponse
   {
     guard let named = try await gateway.store.find(V1.Process.self, key) else {
-      for workload in try await possibleMakers(ofRemoved: key) {
+      for workload in try await gateway.possibleMakers(of: key) {
         if let kept = try await keptLog(of: key.name, LogHolder(workload), since: nil, log) { return kept }
       }
       throw StoreError.notFound(key).apiError
@@ -63,18 +63,6 @@ extension CellRoutes {
     else { return nil }
     let entries = try await calls.lines(of: process, holder, on: latest.node, gateway)
     return log.response(try await SelectedLog.open(log.query) { _ in KeptLines(entries) }) {}
-  }
-
-  /// Returns the deployments and pods that may have made a process which no longer exists. Their kept logs tell which did.
-  private func possibleMakers(ofRemoved process: ResourceKey) async throws -> [Resource] {
-    var makers: [Resource] = []
-    for container in gateway.kinds.possibleContainers(of: process) {
-      for kind in [V1.Deployment.kind, V1.Pod.kind] {
-        let key = ResourceKey(owner: process.owner, kind: kind, name: container.name)
-        if let maker = try await gateway.store.find(key) { makers.append(maker) }
-      }
-    }
-    return makers
   }
 
   /// Returns the previous run of a job. Each run is a process of its own.
