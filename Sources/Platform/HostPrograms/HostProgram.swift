@@ -1,10 +1,14 @@
-import CLinux
 import Glibc
 import Linux
 import System
 
 /// A program of the host that Aether calls, and the versions of it that work. ``all`` lists them.
 public struct HostProgram: Sendable {
+  /// The reason why an installed program does not work, with the error that it has printed.
+  public struct Failure: Error, CustomStringConvertible {
+    public let description: String
+  }
+
   /// The file name of the program.
   public let name: String
   /// The folders in which Aether looks for the program, in this order.
@@ -32,18 +36,39 @@ public struct HostProgram: Sendable {
   /// The file that Aether would run, or `nil` if the program is not installed.
   public var path: String? { possiblePaths.first { access($0, X_OK) == 0 } }
 
+  /// Returns the version that ``queryVersion(at:timeout:)`` finds, or `nil` if it finds none or fails.
+  public func version(at path: String) -> ProgramVersion? { try? queryVersion(at: path) }
+
   /// Runs the program to ask for its version, and blocks until it has ended.
   ///
-  /// - Returns: `nil` if it does not start, fails, or prints no version that can be compared with the minimum.
-  public func version(at path: String) -> ProgramVersion? {
-    guard let input = try? FileDescriptor.open("/dev/null") else { return nil }
-    let arguments = [path, versionArgument].map { (argument: String) in strdup(argument) } + [nil]
-    defer { for argument in arguments { free(argument) } }
-    var output: Int32 = -1
-    let status = clinux_run_in(-1, path, arguments, input.raw, &output)
-    guard status >= 0, let bytes = try? FileDescriptor(owning: output).readAll(limit: 1000) else { return nil }
-    // An error of the dynamic loader may name the version of a library.
-    return status == 0 ? version(inOutput: String(decoding: bytes, as: UTF8.self)) : nil
+  /// - Parameters:
+  ///   - path: The file to run.
+  ///   - timeout: The time after which the program is killed. The default allows for slow and busy hosts.
+  /// - Returns: `nil` if the program works, but prints no version that can be compared with the minimum.
+  /// - Throws: If it does not start, does not end in time, or fails without printing a version.
+  public func queryVersion(at path: String, timeout: Duration = .seconds(20)) throws(Failure) -> ProgramVersion? {
+    let command = "`\(path) \(versionArgument)`"
+    let run: TimedRun
+    do { run = try TimedRun([path, versionArgument], timeout: timeout) } catch {
+      throw Failure(description: "\(command) cannot be run: \(SystemError.message(errno: error.errno))")
+    }
+    let firstLine = run.output.split(whereSeparator: \.isNewline).first
+    let detail = firstLine.map { ": \($0)" } ?? ""
+    switch run.outcome {
+    case .timedOut:
+      throw Failure(description: "\(command) did not finish within \(timeout.components.seconds) s")
+    case .killed(let signal):
+      throw Failure(description: "\(command) was killed by signal \(signal)\(detail)")
+    case .exited(let status):
+      // Some programs print their version and then exit with a failure. An error message, which has the form
+      // "PROGRAM: MESSAGE", may name the version of a library instead.
+      let isErrorMessage = firstLine?.contains(": ") == true
+      let hasPrintedVersion = !isErrorMessage && ProgramVersion(output: run.output) != nil
+      guard status == 0 || hasPrintedVersion else {
+        throw Failure(description: "\(command) exited with status \(status)\(detail)")
+      }
+      return version(inOutput: run.output)
+    }
   }
 
   /// Parses the program's output. Returns `nil` if it has no version or comes from another implementation.
@@ -58,6 +83,12 @@ public struct HostProgram: Sendable {
   public var acceptedVersions: String {
     let exceptions = broken.map(\.description).joined(separator: " and ")
     return "\(minimum) or later" + (broken.isEmpty ? "" : ", except \(exceptions)")
+  }
+
+  /// Returns a command for root's shell that replaces a program that does not work.
+  public func repairCommand(on distribution: Distribution) -> String {
+    guard let package else { return "install WORKING-FILE \(Self.localFolder)/\(name)" }
+    return "\(distribution.install([package]))  # if it is installed already, reinstall it and its libraries"
   }
 
   /// Returns a command for root's shell that installs an accepted version.

@@ -41,9 +41,14 @@ public enum PacketFilter {
   }
 
   /// All tables of this machine as text, without the elements of sets.
+  ///
+  /// - Throws: If nft reports a failure, the error's call is `nft`, and its subject is the first line of the message.
   public static func everything() throws(SystemError) -> String {
     let (status, output) = try run(["-s", "-t", "list", "ruleset"], input: "", nil)
-    guard status == 0 else { throw SystemError("nft", "list ruleset", errno: geteuid() == 0 ? EIO : EPERM) }
+    guard status == 0 else {
+      let message = output.prefix(500).split(separator: "\n").first ?? "nft exited with status \(status)"
+      throw SystemError("nft", String(message), errno: geteuid() == 0 ? EIO : EPERM)
+    }
     return output
   }
 

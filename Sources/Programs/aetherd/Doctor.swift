@@ -58,7 +58,13 @@ struct Doctor {
     var others: [String] = []
     for program in HostProgram.all {
       guard let path = program.path else { continue }
-      guard let version = program.version(at: path) else {
+      let version: ProgramVersion?
+      do { version = try program.queryVersion(at: path) } catch {
+        let message = "\(program.purpose) need \(program.name), but \(error)"
+        problems.append(Diagnosis("versions", message, .warning(fix: program.repairCommand(on: .current))))
+        continue
+      }
+      guard let version else {
         others.append("\(program.name) (unknown version)")
         continue
       }

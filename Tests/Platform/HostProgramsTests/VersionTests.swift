@@ -1,3 +1,5 @@
+import Glibc
+import System
 import Testing
 
 @testable import HostPrograms
@@ -60,10 +62,38 @@ import Testing
     #expect(program.version(inOutput: "sync (uutils coreutils) 0.2.2\n") == nil)
   }
 
-  @Test func onlyAProgramThatSucceedsHasAVersion() {
-    // Both print the version of coreutils.
-    #expect(HostProgram.nft.version(at: "/bin/true") != nil)
-    #expect(HostProgram.nft.version(at: "/bin/false") == nil)
+  /// Runs a shell script in place of a program's version command.
+  private func query(_ script: String, timeout: Duration = .seconds(60)) throws -> String {
+    let path = "/tmp/aether-version-\(UInt64.random(in: 0...UInt64.max))"
+    try Files.replace(path, with: Array(script.utf8), mode: 0o600, durable: false)
+    defer { unlink(path) }
+    var program = HostProgram.wg
+    program.versionArgument = path
+    do { return try program.queryVersion(at: "/bin/sh", timeout: timeout)?.description ?? "unknown" } catch {
+      return error.description.replacing("`/bin/sh \(path)` ", with: "")
+    }
+  }
+
+  @Test(arguments: [
+    ("echo wg v1.2", "1.2"),
+    ("echo wg v1.2 >&2; exit 1", "1.2"),
+    ("echo wg v1.2; head -c 200000 /dev/zero", "1.2"),
+    ("echo wg", "unknown"),
+    ("exit 3", "exited with status 3"),
+    ("echo 'wg: libx.so.1.2 is missing' >&2; exit 127", "exited with status 127: wg: libx.so.1.2 is missing"),
+    ("echo 'wg: version GLIBC_2.38 not found'; exit 1", "exited with status 1: wg: version GLIBC_2.38 not found"),
+    ("kill -KILL $$", "was killed by signal 9"),
+  ])
+  func aFailureWithoutAVersionIsReported(script: String, expected: String) throws {
+    #expect(try query(script) == expected)
+  }
+
+  @Test func aProgramThatHangsIsGivenUp() throws {
+    #expect(try query("sleep 600", timeout: .seconds(1)) == "did not finish within 1 s")
+  }
+
+  @Test func aMissingProgramHasNoVersion() {
+    #expect(throws: HostProgram.Failure.self) { try HostProgram.nft.queryVersion(at: "/missing") }
     #expect(HostProgram.nft.version(at: "/missing") == nil)
   }
 }

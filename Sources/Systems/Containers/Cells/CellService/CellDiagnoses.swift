@@ -17,7 +17,7 @@ struct CellDiagnoses {
     pools = [network.pool, network.pool6]
   }
 
-  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + rules + addresses + [appArmor] + supervisor }
+  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + packetFilter + addresses + [appArmor] + supervisor }
 
   private func sysctl(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
 
@@ -89,17 +89,39 @@ struct CellDiagnoses {
     }
   }
 
-  private var firewall: [Diagnosis] {
-    guard PacketFilter.program != nil else {
+  /// The checks that run nft. If the program itself does not work, only that is reported.
+  private var packetFilter: [Diagnosis] {
+    guard let path = PacketFilter.program else {
       let fix = distribution.install(["nftables"])
       return [Diagnosis("firewall", "the program nft is missing, so cells have no network", .failed(fix: fix))]
     }
+    let version: ProgramVersion?
+    do { version = try HostProgram.nft.queryVersion(at: path) } catch {
+      let fix = HostProgram.nft.repairCommand(on: distribution)
+      return [Diagnosis("firewall", "its rules cannot be read: \(error)", .failed(fix: fix))]
+    }
+    return firewall + rules(nftVersion: version)
+  }
+
+  /// Returns the command that fixes what nft has reported when it could not list the rules.
+  private func fix(forListingError message: String) -> String {
+    if message.contains("Operation not permitted") {
+      return "aether doctor  # with the capability CAP_NET_ADMIN, which a container may lack"
+    }
+    // A kernel without nftables refuses either the netlink socket or the first request on it.
+    let kernelPhrases = ["Protocol not supported", "Operation not supported", "cache initialization failed"]
+    let lacksModule = kernelPhrases.contains { message.contains($0) }
+    return lacksModule ? "modprobe nf_tables" : HostProgram.nft.repairCommand(on: distribution)
+  }
+
+  private var firewall: [Diagnosis] {
     var rules: String
     do { rules = try PacketFilter.everything() } catch {
       guard geteuid() == 0 else {
         return [Diagnosis("firewall", "only root can read its rules", .warning(fix: "aether doctor"))]
       }
-      return [Diagnosis("firewall", "its rules cannot be read: \(error)", .failed(fix: "modprobe nf_tables"))]
+      let reason = error.call == "nft" ? error.subject : error.description
+      return [Diagnosis("firewall", "its rules cannot be read: \(reason)", .failed(fix: fix(forListingError: reason)))]
     }
     var found: [Diagnosis] = []
     do { rules += try ForeignFilter.legacyRules() } catch {
@@ -114,17 +136,17 @@ struct CellDiagnoses {
     return found + ForeignFilter.blocks(rules, hook: "input", pools: pools).prefix(1).map(incoming)
   }
 
-  /// Checks that nft and the kernel accept the daemon's own rules. A missing nft or permission is reported by
+  /// Checks that nft and the kernel accept the daemon's own rules. A missing permission is reported by
   /// ``firewall``.
-  private var rules: [Diagnosis] {
-    guard let path = PacketFilter.program, geteuid() == 0 else { return [] }
+  private func rules(nftVersion: ProgramVersion?) -> [Diagnosis] {
+    guard geteuid() == 0 else { return [] }
     let upgradeOfProgram = HostProgram.nft.upgradeCommand(on: distribution)
     let refusal: RuleTrial.Refusal?
     do { refusal = try RuleTrial(network).firstRefusal() } catch {
       return [Diagnosis("rules", "they cannot be tried: \(error)", .failed(fix: upgradeOfProgram))]
     }
     guard let refusal else { return [Diagnosis("rules", "nft and the kernel accept all rules for cells")] }
-    let program = HostProgram.nft.version(at: path).map { "nft \($0)" } ?? "nft"
+    let program = nftVersion.map { "nft \($0)" } ?? "nft"
     let message = "\(refusal.isFromKernel ? "the kernel" : program) refuses the rules for \(refusal.feature)"
     let fix = refusal.isFromKernel ? distribution.kernelUpgrade : upgradeOfProgram
     return [Diagnosis("rules", "\(message): \(refusal.reason)", .failed(fix: fix))]

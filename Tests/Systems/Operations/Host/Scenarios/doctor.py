@@ -201,6 +201,31 @@ def the_rules_of_each_feature_are_tried_and_none_is_loaded(node):
     fails(found, "the kernel refuses the rules for declared networks", "reboot")
 
 
+def replacing(node, name, script):
+    """Returns a command that puts a script in the place of an installed program."""
+    return f"mount --bind {write_program(f'{node.folder}/fake-{name}', script)} {shutil.which(name)}"
+
+
+@scenario
+def a_program_that_does_not_work_is_reported_with_its_error(node):
+    error = "error while loading shared libraries: libx.so.1.2"
+    broken = f"echo '{error}' >&2; exit 127"
+    fails(doctor(node, "versions", replacing(node, "git", broken)), error, "reinstall", "warning")
+    fails(doctor(node, "versions", replacing(node, "git", "sleep 600")), "within 20 s", "reinstall", "warning")
+
+    fails(doctor(node, "firewall", replacing(node, "nft", broken)), error, "reinstall")
+    same(findings(node, "rules", replacing(node, "nft", broken)), [])
+    for error, fix in [
+        ("Unable to initialize Netlink socket: Protocol not supported", "modprobe nf_tables"),
+        ("Error: cache initialization failed: Operation not permitted", "CAP_NET_ADMIN"),
+        ("Error: something else", "reinstall"),
+    ]:
+        script = f"[ $1 != --version ] || exec echo nftables v1.0.6; echo '{error}' >&2; exit 1"
+        found = doctor(node, "firewall", replacing(node, "nft", script))
+        fails(found, error, fix)
+        same(found["message"], f"its rules cannot be read: {error}")
+
+
 @scenario
 def programs_older_than_the_manual_says_are_reported(node):
     section = read(PROJECT + "/docs/guides/install.md").partition("## Versions of other programs")[2]
