@@ -5,7 +5,7 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
-from project_files import ProjectFile
+from project_files import ProjectFile, require_debian_packages
 
 WASM = ["--target=wasm32", "-std=c17", "-ffreestanding", "-mbulk-memory"]
 
@@ -42,6 +42,7 @@ def flags_for(file: ProjectFile) -> list[str]:
     if file.matches("SDK/apps/*", "Examples/apps/*"):
         return [*WASM, "-ISDK/apps/c"]
     if file.matches("*/wasm/*"):
+        require_debian_packages()
         return [*WASM, "-D__wasi__", "-isystem.build/debian/usr/include/wasm32-wasi"]
     if file.matches("Sources/Node/aether-init/*", "Sources/Systems/Machines/guest-init/*"):
         return ["-std=gnu11", *musl_flags(), *module_headers()]

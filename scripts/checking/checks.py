@@ -2,14 +2,16 @@
 
 import json
 import re
+import shutil
 import subprocess
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
+from urllib.parse import quote
 
 from c_flags import flags_for
-from project_files import Language, ProjectFile
+from project_files import Language, ProjectFile, as_argument, require_debian_packages
 
 Command = list[str]
 Files = list[ProjectFile]
@@ -19,7 +21,7 @@ Commands = Callable[[Files], list[Command]]
 PYTHON = ".build/venv/bin/python3"
 DENO = ".build/venv/bin/deno"
 DENO_OPTIONS = ["--config", "Console/deno.json"]
-MYPY = [".build/venv/bin/mypy", "--strict", "--no-error-summary", "--scripts-are-modules"]
+MYPY = [".build/venv/bin/mypy", "--strict", "--no-error-summary"]
 RUFF_CHECK = [".build/venv/bin/ruff", "check", "--no-cache", "--quiet"]
 RUFF_FORMAT = [".build/venv/bin/ruff", "format", "--no-cache"]
 
@@ -47,7 +49,7 @@ def named(*patterns: str) -> Filter:
 
 
 def paths(files: Files) -> list[str]:
-    return [file.path for file in files]
+    return [file.argument for file in files]
 
 
 def on_files(*command: str) -> Commands:
@@ -64,7 +66,7 @@ def grouped(files: Files, command_for: Callable[[ProjectFile], Command]) -> list
     """Returns each distinct command once, with its files as the last arguments."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for file in files:
-        groups.setdefault(tuple(command_for(file)), []).append(file.path)
+        groups.setdefault(tuple(command_for(file)), []).append(file.argument)
     return [[*command, *members] for command, members in groups.items()]
 
 
@@ -98,7 +100,7 @@ def compile_c(files: Files) -> list[Command]:
     commands = []
     for file in files:
         # A header is included in an empty file, since clang would report its unused functions otherwise.
-        source = ["-include", str(Path(file.path).resolve()), "/dev/null"] if file.matches("*.h") else [file.path]
+        source = ["-include", str(Path(file.path).resolve()), "/dev/null"] if file.matches("*.h") else [file.argument]
         commands.append(clang(file, "-Wall", "-Werror", "-c", *source))
     return commands
 
@@ -108,7 +110,7 @@ def analyze_c(files: Files) -> list[Command]:
     options = ["--analyze", "--analyzer-output", "text", "-Xanalyzer", "-analyzer-werror", "-Wno-everything"]
     # Firmware reaches the registers of its chip at fixed addresses.
     for_firmware = [*options, "-Xanalyzer", "-analyzer-disable-checker=core.FixedAddressDereference"]
-    return [clang(file, *(for_firmware if file.matches("Firmware/*") else options), file.path) for file in files]
+    return [clang(file, *(for_firmware if file.matches("Firmware/*") else options), file.argument) for file in files]
 
 
 # Shell
@@ -153,14 +155,51 @@ def is_read_by_ruff(file: ProjectFile) -> bool:
     return file.language is Language.PYTHON or Path(file.path).name == "pyproject.toml"
 
 
+def mypy_cache(run_name: str, files: Files) -> Path:
+    """Returns the cache folder of one run of mypy, after emptying it if one of the run's files has moved.
+
+    mypy recognizes a module by its name and contents, and repeats its errors with the path that it had at first.
+    """
+    folder = Path(".build/mypy", "run-" + quote(run_name, safe=""))
+    record = folder / "paths"
+    if record.exists() and not set(record.read_text().split("\0")) <= set(paths(files)):
+        shutil.rmtree(folder)
+    folder.mkdir(parents=True, exist_ok=True)
+    record.write_text("\0".join(paths(files)))
+    return folder
+
+
+def mypy(run_name: str, options: list[str], files: Files) -> Command:
+    return [*MYPY, f"--cache-dir={mypy_cache(run_name, files)}", *options, *paths(files)]
+
+
+def mypy_commands(run_name: str, options: list[str], files: Files) -> list[Command]:
+    """Returns the commands of one run. A script that has the module name of another file gets its own."""
+    names = [Path(file.path).stem for file in files]
+    importable = [file for file in files if file.matches("*.py", "*.pyi")]
+    commands = []
+    modules = []
+    for file in files:
+        if file not in importable and names.count(Path(file.path).stem) > 1:
+            # Without --scripts-are-modules, the script is called __main__ and can import the other file.
+            commands.append(mypy(file.path, options, [file, *importable]))
+        else:
+            modules.append(file)
+    if modules:
+        commands.append(mypy(run_name, ["--scripts-are-modules", *options], modules))
+    return commands
+
+
 def check_python_types(files: Files) -> list[Command]:
-    """Returns a mypy command for each row of MYPY_RUNS, and each other folder, that has some of the files."""
-    runs: dict[str, Command] = {}
+    """Returns the mypy commands for each row of MYPY_RUNS, and each other folder, that has some of the files."""
+    runs: dict[str, Files] = {}
+    options_of_run: dict[str, list[str]] = {}
     for file in files:
         matching = [(patterns[0], options) for patterns, options in MYPY_RUNS if file.matches(*patterns)]
         name, options = matching[0] if matching else (str(Path(file.path).parent), USUAL_MYPY_OPTIONS)
-        runs.setdefault(name, [*MYPY, "--cache-dir=.build/mypy", *options]).append(file.path)
-    return list(runs.values())
+        runs.setdefault(name, []).append(file)
+        options_of_run[name] = options
+    return [command for name, members in runs.items() for command in mypy_commands(name, options_of_run[name], members)]
 
 
 # JavaScript and TypeScript
@@ -205,7 +244,9 @@ def check_script_types(files: Files) -> list[Command]:
             projects.add(project)
         else:
             single_files.append(file)
-    commands = [["tsc", "--noEmit", "--project", str(project)] for project in sorted(projects)]
+    if Path("Console") in projects:
+        require_debian_packages()
+    commands = [["tsc", "--noEmit", "--project", as_argument(str(project))] for project in sorted(projects)]
     return commands + grouped(single_files, type_checker_for)
 
 

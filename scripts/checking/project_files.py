@@ -40,11 +40,31 @@ FIRST_LINES = {
 SOURCE_COMMAND = re.compile(r"""(?:^|&&|\|\||;)\s*(?:source|\.) +(?:.*/)?["']?([\w.-]+)["']?(?:\s|;|$)""", re.MULTILINE)
 
 
+class MissingSetupError(Exception):
+    """A check needs something that has not been installed. The message says how to install it."""
+
+
+def require_debian_packages() -> None:
+    """Raises MissingSetupError unless scripts/setup has unpacked all of its Debian packages."""
+    if not Path(".build/debian/list").exists():
+        raise MissingSetupError("the libraries in .build/debian are missing; run `make setup`")
+
+
+def as_argument(path: str) -> str:
+    """Returns a relative path in a form that no program mistakes for an option or a file of options."""
+    return f"./{path}" if path.startswith(("-", "@")) else path
+
+
 @dataclass
 class ProjectFile:
     # The path is relative to the project's root, which is the working directory.
     path: str
     language: Language | None
+
+    @property
+    def argument(self) -> str:
+        """The path for a command line."""
+        return as_argument(self.path)
 
     def matches(self, *patterns: str) -> bool:
         """Whether the path matches one of the glob patterns, in which `*` also matches slashes."""

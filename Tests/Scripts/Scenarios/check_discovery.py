@@ -143,6 +143,50 @@ def new_c_is_read_with_the_target_and_the_headers_of_its_folder(node):
 
 
 @scenario
+def a_type_error_is_reported_at_the_present_path_of_its_file(node):
+    project = SmallProject(node)
+    project.write("one/m.py", 'x: int = "s"\n')
+    project.write("Examples/swarm/one/m.py", 'x: int = "s"\n')
+    expected = ["python-types failed on Examples/swarm/{}/m.py", "python-types failed on {}/m.py"]
+    same(project.problems("python-types"), [line.format("one") for line in expected])
+    node.sh("cd project; mv one two; mv Examples/swarm/{one,two}")
+    same(project.problems("python-types"), [line.format("two") for line in expected])
+
+
+@scenario
+def a_script_may_have_the_name_of_a_module(node):
+    project = SmallProject(node)
+    project.write("new/tool.py", "answer = 42\n")
+    project.write("new/tool", "#!/usr/bin/env python3\nfrom tool import answer\n\nnumber: int = answer\n")
+    same(project.problems("python-types"), [])
+    project.write("new/tool.py", 'answer = "text"\n')
+    same(project.problems("python-types"), ["python-types failed on new/tool"])
+
+
+@scenario
+def missing_libraries_are_not_blamed_on_the_console(node):
+    project = SmallProject(node)
+    project.write("Console/tsconfig.json", '{"include": ["src"]}\n')
+    project.write("Console/src/main.ts", 'export { useState } from "react";\n')
+    node.sh("rm project/.build/debian")
+    same(project.problems("js-types"), ["js-types failed"])
+    assert "run `make setup`" in node.result("project/scripts/check js-types").stdout
+
+
+@scenario
+def a_name_that_begins_with_a_dash_is_not_an_option(node):
+    project = SmallProject(node)
+    names = ["Spaces.swift", "unused.py", "spaces.py", "untyped.py", "library.sh", "unused.c", "null pointer.c"]
+    names += ["debugger.mjs", "spaces.ts", "mistyped.ts", "untyped.mjs"]
+    expected = []
+    for name in names:
+        check, text = BAD_FILES.get(f"new/{name}") or BAD_FILES[f"Plugins/New/{name}"]
+        project.write(f"-{name}", text)
+        expected.append(f"{check} failed on -{name}")
+    same(project.problems(), sorted(expected))
+
+
+@scenario
 def more_files_than_a_shell_may_open_are_checked(node):
     project = SmallProject(node)
     for number in range(1100):
