@@ -22,6 +22,15 @@ export AETHER_PYTHON := $(CURDIR)/.build/venv/bin/python3
 export AETHER_INIT := $(CURDIR)/$(HELPER)
 export TEST_BUILD_FLAGS
 
+# A cache that cannot be used is reported here and turned off, so that the steps do not repeat the warning.
+ifneq ($(filter /%,$(AETHER_CACHE)),)
+CHECKED_CACHE := $(shell export AETHER_CACHE="$(AETHER_CACHE)"; source scripts/building/cache; echo "$$AETHER_CACHE")
+ifeq ($(CHECKED_CACHE),off)
+override AETHER_CACHE := off
+export AETHER_CACHE
+endif
+endif
+
 .DEFAULT_GOAL := help
 .PHONY: help setup setup-test programs board build run test test-all test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware firmware-library sdk package package-arm64 test-arm64 install uninstall
 

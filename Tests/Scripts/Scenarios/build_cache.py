@@ -88,6 +88,26 @@ def the_compiler_keeps_two_generations(node):
 
 
 @scenario
+def a_folder_that_cannot_be_used_is_reported_once(node):
+    node.sh("touch file; mkdir foreign read-only; chown 65534 foreign")
+    lines = "bash -c 'source scripts/building/cache'; cached $work/result one make_folder one"
+    read_only = f"unshare --mount sh -c 'mount --bind -o ro $0 $0 && exec \"$@\"' {node.folder}/read-only"
+    for folder, cause in [
+        ("file/cache", "file is not a folder"),
+        ("read-only", "read-only is not writable"),
+        ("read-only/cache", "read-only/cache cannot be created: Read-only file system"),
+        ("foreign", "foreign belongs to another user"),
+        ("foreign/cache", "foreign belongs to another user"),
+    ]:
+        result = node.result(command(node, "clone", lines, f"AETHER_CACHE={node.folder}/{folder} {read_only}"))
+        same((result.returncode, result.stdout), (0, "built\n"))
+        same(result.stderr, f"warning: building without the cache in AETHER_CACHE, because {node.folder}/{cause}\n")
+    by_default = node.result(command(node, "clone", lines, f"AETHER_CACHE= XDG_CACHE_HOME={node.folder}/foreign"))
+    same((by_default.stdout, by_default.stderr), ("built\n", ""))
+    same(node.sh("ls -A foreign"), "")
+
+
+@scenario
 def wrong_settings_are_refused(node):
     node.refuses(command(node, "clone", "", "AETHER_CACHE=here"), "accepted: an absolute path, or off")
     node.refuses(command(node, "clone", "", "AETHER_CACHE_GIGABYTES=2G"), "accepted: a whole number")
