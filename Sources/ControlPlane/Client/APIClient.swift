@@ -151,7 +151,7 @@ public struct APIClient: Sendable {
 
   private func refusal(_ status: Int, _ body: [UInt8], _ method: String, _ path: String) -> APIError {
     if let envelope = try? JSON.parse(body), let error = APIError(envelope: envelope) { return error }
-    return APIError(.internal, "\(context.server) responded to \(method) \(path) with status \(status)")
+    return APIError(.internal, "\(context.printableServer) responded to \(method) \(path) with status \(status)")
   }
 
   /// Sends a request; the caller reads the body of the response as a stream.
@@ -172,7 +172,7 @@ public struct APIClient: Sendable {
 
   /// Converts a connection error to one that says what is wrong and what helps. `unavailable` if a retry may succeed.
   private func unreachable(_ error: HTTPClientError) -> APIError {
-    let server = context.server
+    let server = context.printableServer
     if let refusal = context.refusal { return refusal }
     switch error.kind {
     case .serverNotTrusted where error.isForAnotherHost:
@@ -264,14 +264,24 @@ public struct APIClient: Sendable {
 
   /// - Throws: ``UsageError`` if the text is not the address of a daemon.
   public static func checked(_ server: String) throws(UsageError) -> String {
-    let isSocket = server.hasPrefix(LocalDaemon.scheme + "/")
-    guard isSocket || server.hasPrefix("https://") || server.hasPrefix("http://") else {
-      throw UsageError("the server is \"\(server)\"; accepted: https://ADDRESS:PORT, unix:///PATH")
+    if server.hasPrefix(LocalDaemon.scheme + "/") { return server }
+    func refusal(_ problem: String) -> UsageError {
+      UsageError("the server \(problem); accepted: https://ADDRESS[:PORT][/PATH], unix:///PATH")
     }
-    // A path is appended to it.
-    var server = server
-    while !isSocket, server.hasSuffix("/") { server.removeLast() }
-    return server
+    guard var url = AbsoluteURL(server), url.normalized.isHTTPOrHTTPS else {
+      // The text before an @ may be a password, and messages end up in logs.
+      throw refusal(server.utf8.contains(UInt8(ascii: "@")) ? "is not an HTTPS URL" : "is \"\(server)\"")
+    }
+    guard url.userInfo == nil else { throw refusal("has a user name or password, but only tokens are used") }
+    guard url.query == nil else { throw refusal("has a query") }
+    guard url.fragment == nil else { throw refusal("has a fragment") }
+    let address = HostAndPort(url.authority)
+    guard !address.host.isEmpty else { throw refusal("has no address") }
+    guard address.port(default: 443) != nil else { throw refusal("has a port that is not a number from 1 to 65535") }
+    url.scheme = url.scheme.lowercased()
+    // The path of each request is appended to it.
+    while url.path.hasSuffix("/") { url.path.removeLast() }
+    return url.description
   }
 
   /// `name` encoded as one path segment.

@@ -107,13 +107,13 @@ public enum ContextCommands {
         var table = Table(["", "NAME", "SERVER", "USER"])
         for context in file.contexts {
           table.add([
-            context.name == file.current ? "*" : " ", context.name, context.server, context.user ?? "",
+            context.name == file.current ? "*" : " ", context.name, context.printableServer, context.user ?? "",
           ])
         }
         // Without the tokens.
         let items = file.contexts.map { context in
           JSON.null.with([
-            "name": context.name.json, "server": context.server.json, "user": context.user?.json,
+            "name": context.name.json, "server": context.printableServer.json, "user": context.user?.json,
             "current": .bool(context.name == file.current),
           ])
         }

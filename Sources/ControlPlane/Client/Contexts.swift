@@ -1,5 +1,6 @@
 import System
 import Glibc
+import HTTP
 import JSON
 import Model
 import YAML
@@ -29,6 +30,12 @@ public struct Context: Sendable, Equatable {
   }
   /// Whether the account identifies the caller, which it does for administrators only.
   public var isLocalAdministrator: Bool { socketPath != nil && token == nil }
+  /// The server without the user name and password that a saved context may have in its URL.
+  public var printableServer: String {
+    guard socketPath == nil, var url = AbsoluteURL(server) else { return server }
+    url.userInfo = nil
+    return url.description
+  }
   /// The URL to which paths are appended.
   public var baseURL: String { socketPath == nil ? server : "http://localhost" }
   /// The user according to the context, without asking the daemon.

@@ -26,6 +26,8 @@ public enum Description {
     line("Reason", status.reason)
     line("Message", status.message)
     line("Notice", status.notice)
+    // The annotation stays after the workload has been started again.
+    if status.phase == "Stopped" { line("Disk quota", metadata.annotations["aether/disk-quota"]) }
     if let relations = try await client.relations(of: kind, name) {
       line("Part of", relations.partOf.map(\.label).joined(separator: ", "))
       line("Uses", relations.usesSummary)

@@ -6,6 +6,9 @@ import Model
 
 /// Commands that read and declare resources.
 public enum ResourceCommands {
+  /// The kinds whose deletion completes only when nothing uses the resource any longer.
+  private static let kindsKeptWhileInUse = ["Volume", "Network"]
+
   /// - Parameter readers: readers for the file formats of the systems.
   public static func all(_ readers: [any ManifestReader]) -> [Command] {
     [GetCommand.command, describe, ApplyCommands.apply(readers), ApplyCommands.diff(readers), delete(readers)]
@@ -99,7 +102,7 @@ public enum ResourceCommands {
         }
         targets.removeAll { $0.kind.holdsData }
       }
-      var waiting: [(kind: KindDescription, name: String, uid: String)] = []
+      var waiting: [(kind: KindDescription, name: String, uid: String, users: String?)] = []
       // Missing resources do not prevent deleting the others.
       var missing: APIError?
       // Any other error stops the command, which still reports what it has deleted.
@@ -116,7 +119,7 @@ public enum ResourceCommands {
           if let users = deleted.commonStatus.stillUsedBy {
             Output.error("warning: \(kind.singular) \(name) is still used by \(users)")
           }
-          waiting.append((kind, name, deleted.metadata.uid))
+          waiting.append((kind, name, deleted.metadata.uid, deleted.commonStatus.stillUsedBy))
         } catch let error as APIError where error.code == .notFound {
           if arguments.flag("ignore-missing") { continue }
           if let missing { Output.error(missing.message) }
@@ -130,13 +133,17 @@ public enum ResourceCommands {
       }
       if arguments.flag("no-wait") { waiting = [] }
       if let failure {
-        for (kind, name, _) in waiting { try Output.write("\(kind.singular) \(name) deleting\n") }
+        for (kind, name, _, _) in waiting { try Output.write("\(kind.singular) \(name) deleting\n") }
         if !waiting.isEmpty || failure.left > 0 {
           for (kind, name) in targets[failure.left...] { Output.error("\(kind.singular) \(name) was not deleted") }
         }
         throw failure.error
       }
-      for (kind, name, uid) in waiting {
+      for (kind, name, uid, users) in waiting {
+        if let users, kindsKeptWhileInUse.contains(kind.kind) {
+          let timeout = arguments.value("timeout") ?? ""
+          Output.error("waiting up to \(timeout) until \(kind.singular) \(name) is no longer used by \(users)")
+        }
         try await Waiting.untilGone(kind, name, uid: uid, client, deadline)
         try Output.write("\(kind.singular) \(name) deleted\n")
       }

@@ -46,12 +46,12 @@ public struct SocketClient: Sendable {
         // The same request without an upgrade returns the reason in its error response.
         _ = try await client.call("GET", path)
       }
-      throw APIError(.unavailable, "\(client.context.server): \(error)")
+      throw APIError(.unavailable, "\(client.context.printableServer): \(error)")
     } catch let error as NetError {
       if let refusal = client.context.refusal { throw refusal }
       // A plain request reports what is wrong with the certificate, and what helps.
       if isSecure { _ = try await client.call("GET", "/v1/version") }
-      throw APIError(.unavailable, "\(client.context.server): \(error); is aetherd running there?")
+      throw APIError(.unavailable, "\(client.context.printableServer): \(error); is aetherd running there?")
     }
   }
 
@@ -67,9 +67,9 @@ public struct SocketClient: Sendable {
   }
 
   private func address() throws(APIError) -> (isSecure: Bool, host: String, port: UInt16) {
-    let server = client.context.server
+    let server = client.context.printableServer
     let invalid = APIError.invalid("server", "is \"\(server)\"", accepted: "https://ADDRESS:PORT")
-    guard let url = AbsoluteURL(server), url.userInfo == nil else { throw invalid }
+    guard let url = AbsoluteURL(server) else { throw invalid }
     // Further slashes before the host are skipped, as libcurl does for plain requests.
     let address = HostAndPort((url.authority + url.path).split(separator: "/").first ?? "")
     let hasPort = !address.portSuffix.isEmpty && !(address.isBracketed && address.portSuffix == ":")

@@ -113,7 +113,7 @@ public final class Gateway: Sendable {
       store: store, kinds: kinds, authorizer: authorizer, specAuthorizer: specAuthorizer, approvals: approvals,
       quotas: quotas, pathLimiter: pathLimiter, writer: writer)
     preview = ChangePreview(store: store, kinds: kinds, controller: controller, authorizer: authorizer)
-    pruner = Pruner(store: store, kinds: kinds, authorizer: authorizer, deleter: deleter)
+    pruner = Pruner(store: store, kinds: kinds, authorizer: authorizer, deleter: deleter, services: services)
     lister = ResourceLister(store: store, kinds: kinds, controller: controller, authorizer: authorizer)
     relationReader = RelationReader(store: store, kinds: kinds, authorizer: authorizer)
 

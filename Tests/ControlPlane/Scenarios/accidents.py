@@ -38,7 +38,8 @@ def no_accident_erases_data_or_replaces_it(node):
     rest = json.dumps(document("Config", "rest", data={}))
     same(node.sh("aether apply --set all --prune -f - 2>&1", rest).count("it holds data"), len(READERS))
     planned = node.sh("aether diff --set all --prune --with-data -f -", rest, status=1)
-    same(planned.count("its data is erased"), len(READERS))
+    same(planned.count("its data moves to the trash"), len(READERS) - 1)
+    assert "agent scout: its data is erased" in planned, planned
 
     # The store is lost.
     node.daemon.terminate()

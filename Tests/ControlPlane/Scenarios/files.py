@@ -252,7 +252,7 @@ def pruning(node):
     )
     same(
         run("diff --set s --prune", [keep], 1).split("\n"),
-        ["cell b is kept: process b/own is inside it, and is not pruned"]
+        ["cell b is kept: it still contains process b/own"]
         + ["- secret old", "- cell a", "- process a/main", "- process b/main"]
         + ["0 to create, 0 to change, 4 to prune, 1 unchanged"],
     )

@@ -139,6 +139,17 @@ import Testing
     let noToken = try bare(aether, "login", "--server", aether.server, "--token", "-", input: "hello\n")
     #expect(noToken.status == 3 && noToken.errors.contains("is not a token"), "\(noToken.errors)")
     #expect(try bare(aether, "login", "--server", aether.server).status == 2)
+    for (server, problem) in [
+      ("https://ada:s3cret@127.0.0.1:\(aether.port)", "has a user name or password"),
+      ("ada:s3cret@127.0.0.1:\(aether.port)", "is not an HTTPS URL"), (aether.server + "?x=1", "has a query"),
+      (aether.server + "/#f", "has a fragment"), ("https://127.0.0.1:99999", "has a port that is not"),
+    ] {
+      let refused = try bare(aether, "login", "--dev", "--server", server)
+      #expect(refused.status == 2 && refused.errors.contains("the server " + problem), "\(refused.errors)")
+      #expect(!refused.errors.contains("s3cret"))
+    }
+    let capitals = try bare(aether, "login", "--dev", "--server", aether.server.uppercased(), "--ca", aether.authority)
+    #expect(capitals.status == 0 && capitals.output.contains(aether.server), "\(capitals.errors)")
     // A relative path of a file works from every directory later.
     let relative = try Installation.run(
       "/bin/sh",

@@ -73,7 +73,12 @@ public struct Project: Sendable {
       (name, variables["COMPOSE_PROJECT_NAME"], loader) = (own, own, before)
       model = loader.model(of: files, at: nil, in: directory, variables)
     }
-    if name.isEmpty, isUpload {
+    if given == nil, let own = model["name"], let text = own.text, !text.isEmpty, Self.normalized(text).isEmpty {
+      let advice =
+        isUpload || name.isEmpty ? "" : "; if the project already runs under its folder's name, use -p \(name)"
+      loader.findings.error(
+        own.place, "is \"\(text.prefix(80))\"; accepted: a-z, 0-9, - and _, beginning with a letter or digit" + advice)
+    } else if name.isEmpty, isUpload {
       loader.findings.error(nil, "the project has no name; give it one, or write name: in the file")
     } else if name.isEmpty || name != Self.normalized(name) {
       loader.findings.error(

@@ -54,12 +54,12 @@ final class BatchAdmission: Sendable {
     for (position, index) in order.enumerated() {
       let resource = resources[position]
       let previous = stored[position]
+      let kind = try kinds.require(resource.kind)
       do {
         let member = try set?.joined(by: resource, previous: previous) ?? resource
-        let kind = try kinds.require(resource.kind)
         resources[position] = try await admission.admit(member, kind, previous: previous, among: batch, by: caller)
       } catch let error as APIError {
-        throw located(error, at: index)
+        throw located(error.namingFields(asIn: documents[index], of: kind), at: index)
       }
       guard let previous, let service = services.defining(resource.kind) else { continue }
       if try await service.hasNewImages(resources[position], previous: previous) {

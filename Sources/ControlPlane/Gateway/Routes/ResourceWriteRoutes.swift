@@ -32,7 +32,7 @@ struct ResourceWriteRoutes: Sendable {
     let resource = try await request.withDocument { document in
       let resource = try parse(document, as: kind, by: caller)
       if try await store.find(resource.key) != nil { throw StoreError.alreadyExists(resource.key) }
-      return try await admission.admit(resource, kind, previous: nil, by: caller)
+      return try await admit(resource, from: document, kind, previous: nil, by: caller)
     }
     if isDryRun { return .resource(resource) }
     let outcomes = try await writer.commit([.create(resource)], by: caller)
@@ -55,7 +55,7 @@ struct ResourceWriteRoutes: Sendable {
       let previous = try await store.find(key)
       if expected != nil, previous == nil { throw StoreError.notFound(key) }
       let mustBeNew = try request.requireNoMatch(previous)
-      return (try await admission.admit(resource, kind, previous: previous, by: caller), mustBeNew)
+      return (try await admit(resource, from: document, kind, previous: previous, by: caller), mustBeNew)
     }
     if isDryRun { return .resource(resource) }
     let write = mustBeNew ? Write.create(resource) : .apply(resource, expected: expected == 0 ? nil : expected)
@@ -91,6 +91,17 @@ struct ResourceWriteRoutes: Sendable {
     } catch StoreError.notFound(let missing) where missing == key && !purges && approvals.hasApprovals(key.owner) {
       // The approver has just carried out the same deletion.
       return .resource(stored, status: .ok)
+    }
+  }
+
+  /// Runs all checks of the resource that was parsed from `document`. Errors name the fields as the document does.
+  private func admit(
+    _ resource: Resource, from document: JSON, _ kind: KindDefinition, previous: Resource?, by caller: Caller
+  ) async throws -> Resource {
+    do {
+      return try await admission.admit(resource, kind, previous: previous, by: caller)
+    } catch let error as APIError {
+      throw error.namingFields(asIn: document, of: kind)
     }
   }
 

@@ -11,18 +11,28 @@ struct PruningPlan: Sendable {
   var kept: [(key: ResourceKey, reason: String)] = []
 }
 
+/// A service that decides whether the data of deleted resources is kept in the trash.
+public protocol DataRetention: Sendable {
+  /// Returns whether deleting the resource erases its data at once, instead of moving it to the trash.
+  func erasesData(of resource: Resource) async -> Bool
+}
+
 /// Deletes the members of a ``ResourceSet`` that an apply no longer declares.
 final class Pruner: Sendable {
   private let store: ResourceStore
   private let kinds: KindRegistry
   private let authorizer: Authorizer
   private let deleter: ResourceDeleter
+  private let retention: (any DataRetention)?
 
-  init(store: ResourceStore, kinds: KindRegistry, authorizer: Authorizer, deleter: ResourceDeleter) {
+  init(
+    store: ResourceStore, kinds: KindRegistry, authorizer: Authorizer, deleter: ResourceDeleter, services: [any Service]
+  ) {
     self.store = store
     self.kinds = kinds
     self.authorizer = authorizer
     self.deleter = deleter
+    retention = services.compactMap { $0 as? any DataRetention }.first
   }
 
   /// Decides what to prune and authorizes it, before anything is written.
@@ -79,9 +89,10 @@ final class Pruner: Sendable {
     }
     for member in plan.removed {
       let failure = failures[outermost(member.key)]
+      let notice = await dataNotice(for: member)
       let item = V1.ApplyResults.PrunedItem(
         kind: member.kind, name: member.metadata.name, uid: member.metadata.uid,
-        action: failure == nil ? "pruned" : "kept", notice: dataNotice(for: member),
+        action: failure == nil ? "pruned" : "kept", notice: notice,
         error: failure.map { V1.Error($0.json()).error.json })
       results.append(item.json)
     }
@@ -114,8 +125,10 @@ final class Pruner: Sendable {
   }
 
   /// Returns a notice that says what pruning does to a member's data, or `nil` if it has none.
-  private func dataNotice(for member: Resource) -> String? {
+  private func dataNotice(for member: Resource) async -> String? {
     guard let kind = kinds[member.kind], kind.hasData(member) else { return nil }
-    return kind.keepsData(member) ? "its data is erased" : "its writable layer moves to the trash"
+    let subject = kind.keepsData(member) ? "its data" : "its writable layer"
+    let isErased = await retention?.erasesData(of: member) ?? true
+    return subject + (isErased ? " is erased" : " moves to the trash")
   }
 }

@@ -37,10 +37,10 @@ struct PruningObstacles {
       authorizer.allowsReading(key, by: caller) ? key.label : "a resource"
     }
     if let inner = try await remainingResource(inside: member.key) {
-      return "\(label(inner)) is inside it, and is not pruned"
+      return "it still contains \(label(inner))"
     }
     guard let kind = kinds[member.kind], kind.isOnlyStored || kind.servesWorkloads else { return nil }
-    return try await remainingUser(of: member).map { "\(label($0)) uses it, and is not pruned" }
+    return try await remainingUser(of: member).map { "it is still used by \(label($0))" }
   }
 
   private func remainingResource(inside container: ResourceKey) async throws -> ResourceKey? {

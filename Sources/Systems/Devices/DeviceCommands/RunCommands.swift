@@ -130,6 +130,8 @@ enum RunCommands {
     if let given, given.hasPrefix("serial:/") { return ("serial", String(given.dropFirst(7))) }
     if let given, (try? APIClient.checked(given)) == nil {
       guard given != "serial", ServerAddress(Array(given.utf8)) != nil else {
+        // The client's error says what is wrong with the address of an API, without repeating a password.
+        if given.lowercased().hasPrefix("http") { _ = try APIClient.checked(given) }
         throw UsageError(
           "--server is \"\(given)\"; accepted: udp://HOST:PORT, ws://HOST:PORT/PATH, wss://…, mqtt://HOST:PORT, serial:/PATH, "
             + "or the address of a daemon's API", path: arguments.path)

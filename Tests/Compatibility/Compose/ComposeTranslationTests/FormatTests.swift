@@ -54,6 +54,18 @@ func json(_ text: String) throws -> JSON { try JSON.parse(text.replacing("'", wi
     #expect(field(name, written) == (try json(expected)))
   }
 
+  @Test func aNameWithoutUsableCharactersIsRefusedUnlessAnotherIsGiven() {
+    let text = "name: Магазин\nservices: {a: {image: x}}"
+    let errors = project(text).findings.errors.map(\.description)
+    #expect(errors.count == 1)
+    for part in ["name", "is \"Магазин\"; accepted: a-z", "use -p app"] {
+      #expect(errors.first?.contains(part) == true)
+    }
+    for named in [project(text) { $0.name = "shop" }, project(text, environment: ["COMPOSE_PROJECT_NAME": "shop"])] {
+      #expect(named.name == "shop" && named.findings.errors.isEmpty)
+    }
+  }
+
   @Test func variables() throws {
     let read = project(
       """

@@ -12,15 +12,16 @@ public struct Origin: Sendable, Equatable {
   /// Host and port as they were written.
   public let authority: String
 
-  /// Splits a URL whose scheme is `scheme` or, for TLS, that with an `s`.
+  /// Splits a URL whose scheme is `scheme` or, for TLS, that with an `s`, in any case.
   ///
   /// - Returns: `nil` for anything else, also for a URL with a user or password.
   static func split(
     _ url: String, scheme: String, ports: (plain: UInt16, secure: UInt16)
   ) -> (origin: Origin, rest: String)? {
     guard url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), let parts = AbsoluteURL(url) else { return nil }
-    let isSecure = parts.scheme == scheme + "s"
-    guard isSecure || parts.scheme == scheme, parts.userInfo == nil, !parts.tail.hasPrefix("#") else { return nil }
+    let writtenScheme = parts.scheme.lowercased()
+    let isSecure = writtenScheme == scheme + "s"
+    guard isSecure || writtenScheme == scheme, parts.userInfo == nil else { return nil }
     let server = HostAndPort(parts.authority)
     guard isHost(server.host), server.host.contains(":") == server.isBracketed,
       let port = server.port(default: isSecure ? ports.secure : ports.plain)
@@ -41,6 +42,8 @@ public struct HTTPTarget: Sendable, Equatable {
   public let origin: Origin
   /// Path and query.
   private let rest: String
+  /// Whether the URL has `{value}` in its fragment, which is never sent. Stored wires may have such a URL.
+  public let hasValueInFragment: Bool
   public let method: String
   public let headers: [String: String]
   public let secret: String?
@@ -52,7 +55,9 @@ public struct HTTPTarget: Sendable, Equatable {
         accepted: "http[s]://HOST[:PORT]/PATH, percent-encoded; credentials belong in secret")
     }
     self.origin = origin
-    self.rest = rest.hasPrefix("/") ? rest : "/" + rest
+    let pathAndQuery = rest.prefix { $0 != "#" }
+    self.rest = (pathAndQuery.hasPrefix("/") ? "" : "/") + pathAndQuery
+    hasValueInFragment = rest[pathAndQuery.endIndex...].contains(Self.placeholder)
     method = fields.spec.method?.rawValue ?? (fields.isInbound ? "GET" : "POST")
     secret = try fields.name(.secret)
     let hasValue = rest.contains(Self.placeholder)

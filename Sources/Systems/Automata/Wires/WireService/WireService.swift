@@ -38,6 +38,17 @@ public struct WireService: Service {
   public var adapter: HTTPMiddleware? { webhooks.admit }
   public func routes(_ gateway: Gateway) -> [Route] { webhooks.all(gateway) }
 
+  /// Refuses a URL with `{value}` in its fragment, unless the stored wire already has that URL.
+  public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
+    guard case .http(let target) = try WireSpec(resource.spec).peer, target.hasValueInFragment else { return resource }
+    let storedURL = previous.flatMap { V1.Wire.Spec($0.spec).to.http?.url }
+    guard V1.Wire.Spec(resource.spec).to.http?.url == storedURL else {
+      throw .invalid(
+        "spec.to.http.url", "has {value} in its fragment, which is not sent", accepted: "{value} in the path or query")
+    }
+    return resource
+  }
+
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     wires.surroundings.gateway.withLock { $0 = gateway }
     guard gateway.membership.node != nil else { return {} }

@@ -105,10 +105,20 @@ public actor Trash {
 
   // MARK: Moving data in
 
+  /// Returns whether deleting a resource erases its data at once. It does if the trash is turned off, if the resource
+  /// or its kind skips the trash, or if the resource removes itself.
+  func erasesData(of resource: Resource) -> Bool {
+    skipsTrash(resource) || dataOwners[resource.kind]?.skipsTrash == true
+  }
+
+  private func skipsTrash(_ resource: Resource) -> Bool {
+    resource.metadata.skipsTrash || settings.keep <= .zero || resource.removesItself
+  }
+
   /// Returns whether a deleted resource has data on this node that is to be kept. It is `false` if the trash is turned
   /// off, or if the resource skips the trash or removes itself.
   private func belongsInTrash(_ resource: Resource) -> Bool {
-    guard !resource.metadata.skipsTrash, settings.keep > .zero, !resource.removesItself else { return false }
+    guard !skipsTrash(resource) else { return false }
     return kinds[resource.kind]?.keepsData(resource) == true && !membership.wouldRepresent(resource)
   }
 

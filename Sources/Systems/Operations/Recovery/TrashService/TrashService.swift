@@ -12,7 +12,7 @@ import Synchronization
 
 /// Keeps the data of deleted resources for some days. Each node has its own trash, and the leader answers for all of
 /// them.
-public final class TrashService: Service, DataTrash {
+public final class TrashService: Service, DataTrash, DataRetention {
   public static var contract: [UInt8] { PackageResources.trash_yaml }
 
   public let trash: Trash
@@ -50,6 +50,7 @@ public final class TrashService: Service, DataTrash {
   /// the trash has an entry for the resource.
   public func take(_ deleted: Resource) async throws -> Bool { try await trash.moveIn(dataOf: deleted) }
   public func finishDeletion(of deleted: Resource) async -> Bool { await trash.finishDeletion(of: deleted) }
+  public func erasesData(of resource: Resource) async -> Bool { await trash.erasesData(of: resource) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let task = Task { await trash.run(gateway.controller) }

@@ -739,6 +739,8 @@ def mistakes_and_rights(node):
     }.items():
         apply(node, one, phase="Retrying")
         says(node, one["metadata"]["name"], "message", message)
+    lost_value = local("lost", "a/heater", {"http": {"url": web.url + "/x#{value}"}})
+    node.refuses("aether apply -f -", "spec.to.http.url has {value} in its fragment", json.dumps(lost_value))
     token = node.sh("aether user add ada >/dev/null; aether user token ada")
     ada = f"AETHER_TOKEN={token} aether --server https://127.0.0.1:{node.port} --ca state/pki/bundle.pem"
     for message, one in [

@@ -65,7 +65,19 @@ import Wiring
     #expect(throws: Misfit.self) { try target.path(value: "..") }
   }
 
-  @Test(arguments: ["http://u:p@h/", "http://h:0", "http://h:+1", "http://[::1", "http://h#@b", "ftp://h", "http://"])
+  @Test(arguments: [
+    ("HTTP://LOCALHOST:18080/UP", "/UP", false), ("http://h:18080#f", "/", false), ("http://h:18080#@b", "/", false),
+    ("http://h:18080?{value}#f", "/?1", false), ("http://h:18080/x#{value}", "/x", true),
+  ])
+  func schemesHaveAnyCaseAndFragmentsAreNotSent(url: String, path: String, hasValueInFragment: Bool) throws {
+    let spec = try WireSpec(["from": ["automaton": "a/b"], "to": ["http": ["url": .string(url)]]])
+    guard case .http(let target) = spec.peer else { throw Misfit("not HTTP") }
+    #expect(target.origin.port == 18080 && !target.origin.isSecure)
+    #expect(try target.path(value: "1") == path)
+    #expect(target.hasValueInFragment == hasValueInFragment)
+  }
+
+  @Test(arguments: ["http://u:p@h/", "http://h:0", "http://h:+1", "http://[::1", "ftp://h", "http://"])
   func oddURLsAreRefused(_ url: String) {
     #expect(throws: APIError.self) {
       try WireSpec(["from": ["http": ["url": .string(url)]], "to": ["automaton": "a/b"]])

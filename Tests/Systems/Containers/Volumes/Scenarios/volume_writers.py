@@ -88,6 +88,7 @@ def a_quota_stops_the_writer_and_no_other(node):
             node.spawn(f"aether agent exec {name} -- sh -c '{FILL}' >/dev/null 2>&1")
         until(lambda kind=kind, name=name: phase(node, kind, name) == "Stopped")
         assert "aether/disk-quota" in node.get(f"{kind.lower()} {name}")["metadata"]["annotations"]
+        assert "Disk quota:" in node.sh(f"aether describe {kind.lower()} {name}")
         same((kind, phase(node, "Pod", "shop"), phase(node, "Pod", "shop/reader")), (kind, "Running", "Running"))
         node.sh(f"aether delete --purge {kind.lower()}/{name} pod/shop/reader; aether delete --purge volume data")
 

@@ -226,7 +226,7 @@ def size_survives_and_grows(node):
     until(lambda: not loops(node))
     node.start()
     until(lambda: node.result("aether exec box -- cat /other/file").stdout == "kept\n")
-    node.sh("aether delete volume data --no-wait")
+    node.refuses("aether delete volume data --timeout 100ms", "waiting up to 100ms until volume data is no longer used by cell box")
     until(lambda: status(node, "volume data").get("message") == "used by cell box")
     node.kill()
     node.start()

@@ -46,6 +46,7 @@ def what_keeps_writing_is_stopped(node):
         node.apply("Pod", name, wait=None, containers=[container | {"mounts": [mount | {"target": "/srv"}] if mount else []}])
         until(lambda name=name: node.get("pod " + name)["status"].get("phase") == "Stopped")
         assert REFUSAL in node.get("pod " + name)["metadata"]["annotations"]["aether/disk-quota"]
+        assert REFUSAL in node.sh("aether describe pod " + name)
         node.sh("aether delete --purge pod " + name)
     same(node.get("pod quiet")["status"]["phase"], "Running")
     for kind in ["Volume", "Machine", "Agent"]:
