@@ -276,7 +276,7 @@ def what_is_used_stays(node):
         "spec": {"mounts": [{"secret": "used", "target": "/tmp/a"}]},
     }
     node.sh("aether apply --set u -f -", json.dumps([secret("used"), user]))
-    assert "cell user uses it" in node.sh(
+    assert "it is still used by cell user" in node.sh(
         "aether apply --set u --prune -f - 2>&1", json.dumps([user])
     )
     node.sh("aether delete cell/user secret/used")
