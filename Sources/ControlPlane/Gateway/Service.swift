@@ -1,4 +1,5 @@
 import Arguments
+import Clocks
 import Control
 import HTTPServer
 import Identity
@@ -184,6 +185,8 @@ public struct ServiceContext: Sendable {
   public let metrics: MetricsRegistry
   /// Issues identities to workloads.
   public var certificates: CertificateIssuer?
+  /// Tells how much time has really passed since a date. Everything that erases data by its age asks it.
+  public var clock = ObservedClock()
   public var membership = Membership()
   public var userFolders = UserFolders()
   /// It need not exist.

@@ -6,6 +6,8 @@ public enum SystemClock {
   public static var monotonic: Int64 { read(CLOCK_MONOTONIC) }
   /// The same clock, up to a few milliseconds late but faster to read.
   public static var coarse: Int64 { read(CLOCK_MONOTONIC_COARSE) }
+  /// Time since the host booted, including the time in which it was suspended.
+  public static var boot: Int64 { read(CLOCK_BOOTTIME) }
   /// Time since the Unix epoch.
   public static var wall: Int64 { read(CLOCK_REALTIME) }
   /// CPU time of the calling thread.

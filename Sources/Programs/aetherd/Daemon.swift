@@ -2,6 +2,7 @@ import Dialer
 import System
 import BackupFormat
 import CLinux
+import Clocks
 import Control
 import DataRecords
 @preconcurrency import Dispatch
@@ -45,6 +46,12 @@ enum Daemon {
     for listener in configuration.listeners {
       ReservedPorts.reserve(listener.address, isUDP: listener.isUDP, for: listener.field)
     }
+    let clock = ObservedClock(path: "\(configuration.paths.state)/\(ObservedClock.fileName)")
+    let observing = Task { await clock.run() }
+    defer {
+      observing.cancel()
+      clock.save()
+    }
     let certificates = try certificates(configuration)
     let development = try configuration.usesDevelopmentIssuer ? DevelopmentIssuer.open(configuration.paths.issuer) : nil
     if development != nil {
@@ -84,6 +91,7 @@ enum Daemon {
       folders: configuration.paths.services, store: store,
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
     context.certificates = certificates
+    context.clock = clock
     context.userFolders = try UserFolders(
       policy: configuration.policy, file: configuration.paths.state + "/user-folders.json")
     context.configurationFile = configuration.paths.configuration
