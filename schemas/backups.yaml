@@ -7,7 +7,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "Oldest first", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRuns"}}}}
+        "200": {description: "In the order in which they were made", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRuns"}}}}
     post:
       operationId: runBackup
       tags: [backups]
@@ -16,6 +16,15 @@ paths:
         - {$ref: "#/components/parameters/Name"}
       responses:
         "200": {description: "Progress lines, then a line with the result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+  /v1/backups/{name}/cancellations:
+    post:
+      operationId: cancelBackup
+      tags: [backups]
+      summary: "Cancel the running backup, and wait for its after hooks (administrators)"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "A line with the run or an error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
   /v1/backups/{name}/verifications:
     post:
       operationId: verifyBackup
@@ -29,7 +38,7 @@ paths:
     post:
       operationId: restoreFromBackup
       tags: [backups]
-      summary: "Restore one resource with its data (administrators)"
+      summary: "Restore one resource with its data, or a host path (administrators)"
       parameters:
         - {$ref: "#/components/parameters/Name"}
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRestore"}}}}
@@ -41,8 +50,8 @@ components:
     BackupProgress:
       type: object
       properties:
-        progress: {type: string}
-        result: {type: object, description: "The run as in status.lastRun, or the restored resource"}
+        progress: {type: string, description: "The current step. A line that contains \"warning: \" tells of a difficulty instead."}
+        result: {type: object, description: "The run as in status.lastRun, the restored resource, or a RestoredPath"}
         error: {type: object}
     BackupRuns:
       type: object
@@ -61,14 +70,22 @@ components:
     BackupRestore:
       type: object
       additionalProperties: false
-      required: [kind, name]
+      description: "Either kind and name, or path."
       properties:
         kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent, Cell]}
         name: {type: string}
         owner: {type: string}
-        as: {type: string, description: "Restore it under this name"}
-        from: {type: string, description: "ID of the backup. Default: the latest"}
-        node: {type: string, description: "Node that the resource was on. Default: its current node, or the leader"}
+        path: {type: string, description: "The absolute path of a host directory or file"}
+        as: {type: string, description: "Restore it under this name, or to this path"}
+        from: {type: string, description: "ID of the backup. Default: the one that was made last"}
+        node: {type: string, description: "Node that it was on. Default: its current node, or the only one whose backup has it"}
+        onto: {type: string, description: "Node to restore it onto. Default: the node that it was on if that is connected, or the leader"}
+    RestoredPath:
+      type: object
+      required: [path]
+      properties:
+        path: {type: string}
+        node: {type: string}
     BackupRun:
       type: object
       required: [id, startedAt, finishedAt, addedBytes, pauseMilliseconds, problems, warnings]
@@ -80,6 +97,8 @@ components:
         pauseMilliseconds: {type: integer, description: "The longest pause of a workload"}
         problems: {type: array, items: {type: string}}
         warnings: {type: array, items: {type: string}}
+        leftOut: {type: array, items: {type: string}, description: "Data that is neither saved nor excluded"}
+        cancelled: {type: boolean}
     BackupResourceStatus:
       description: "Phases: Ready, Running, Degraded"
       allOf:
@@ -89,4 +108,5 @@ components:
             lastRun: {$ref: "#/components/schemas/BackupRun"}
             lastSuccessAt: {type: string, format: date-time}
             nextRunAt: {type: string, format: date-time}
+            runningSince: {type: string, format: date-time, description: "The start of the run that is in progress"}
             repositories: {type: array, items: {type: string}, description: "Repositories that have been written to"}

@@ -197,6 +197,7 @@ def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> lis
         Job("helm", ["scripts/dependencies/setup-helm"]),
         Job("compose", ["scripts/dependencies/setup-compose"]),
         Job("rclone", ["scripts/dependencies/setup-rclone"]),
+        Job("restic", ["scripts/dependencies/setup-restic"]),
         Job("guest", ["scripts/building/guest-image", str(BUILD)], ["programs"]),
         Job("check", ["scripts/check"], ["python"]),
     ]

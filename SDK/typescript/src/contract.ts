@@ -332,11 +332,13 @@ export type Automaton = Resource<AutomatonSpec, Schemas["AutomatonResourceStatus
 
 /** Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one. */
 export type BackupSpec = {
-  /** /FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it. */ repository: string;
-  /** A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. */ secret: string;
+  /** /FOLDER, sftp:USER@HOST:/FOLDER, s3:https://HOST/BUCKET, rest:https://HOST/NAME, azure:CONTAINER:/FOLDER, gs:BUCKET:/FOLDER, b2:BUCKET:FOLDER, swift:CONTAINER:/FOLDER or rclone:REMOTE:FOLDER. The first backup creates it. */ repository: string;
+  /** A secret with RESTIC_PASSWORD, and with the login of the storage under the names of restic's variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. */ secret: string;
   /** Extended restic options, such as s3.region=eu-west-1. */ options?: Array<string>;
+  /** Directories and files of the hosts to save. Those that a Compose project writes to below its own directory are saved anyway. */ include?: Array<string>;
+  /** Directories and files of the hosts that are neither saved nor reported. node/NAME leaves out a whole node. */ exclude?: Array<string>;
   /** Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only. */ schedule?: string;
-  /** The time zone of the schedule. */ timeZone?: string;
+  /** The time zone of the schedule, and of the days in keep. */ timeZone?: string;
   /** Retention policy for complete backups. */ keep?: {
     /** Number of most recent backups to keep. */ last?: number;
     /** Number of hourly backups to keep: the last one of each hour. */ hourly?: number;
@@ -347,12 +349,13 @@ export type BackupSpec = {
   };
   /** Percentage of the repository's data that is read back after each backup. Its structure is always checked. */ verifyPercent?: number;
   /** How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete. */ pauseLimit?: string | number;
+  /** A backup, restore or verification that takes longer is cancelled and fails. The after hooks still run. */ timeout?: string | number;
   /** A scheduled backup that has not finished this long after it was due counts as failed, for alerts. */ lateAfter?: string | number;
   /** Commands to run in workloads, for example to dump a database to its volume. */ hooks?: Array<{
     /** A cell, a deployment, a pod, or POD/CONTAINER. */ in: string;
     /** Owner of the workload. Default: the backup's owner. */ owner?: string;
     /** Runs before the backup. If it fails, the backup is incomplete. */ before?: Array<string>;
-    /** Runs after the backup, even if it failed. */ after?: Array<string>;
+    /** Runs after the backup, even if it failed or was cancelled. */ after?: Array<string>;
     /** Timeout of each command. */ timeout?: string | number;
   }>;
 };
@@ -1927,9 +1930,10 @@ export interface Schemas {
   AutomatonResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; startedAt?: string; state?: string; states?: Array<string>; outputs?: Record<string, unknown>; ticks?: number; transitions?: number; errors?: number; lastError?: string; restarts?: number; nextRestartAt?: string; history?: { quickEnds: number; failedAt?: string; fingerprint?: string }; devices?: Record<string, number>; placements?: Array<{ device: string; phase: string; updated: boolean; state?: string; message?: string }> };
   BackupProgress: { progress?: string; result?: Record<string, unknown>; error?: Record<string, unknown> };
   BackupRuns: { items: Array<{ id: string; complete: boolean; node?: string }>; problems: Array<string> };
-  BackupRestore: { kind: "Volume" | "Machine" | "MachineSnapshot" | "Agent" | "Cell"; name: string; owner?: string; as?: string; from?: string; node?: string };
-  BackupRun: { id: string; startedAt: string; finishedAt: string; addedBytes: number; pauseMilliseconds: number; problems: Array<string>; warnings: Array<string> };
-  BackupResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; lastRun?: Schemas["BackupRun"]; lastSuccessAt?: string; nextRunAt?: string; repositories?: Array<string> };
+  BackupRestore: { kind?: "Volume" | "Machine" | "MachineSnapshot" | "Agent" | "Cell"; name?: string; owner?: string; path?: string; as?: string; from?: string; node?: string; onto?: string };
+  RestoredPath: { path: string; node?: string };
+  BackupRun: { id: string; startedAt: string; finishedAt: string; addedBytes: number; pauseMilliseconds: number; problems: Array<string>; warnings: Array<string>; leftOut?: Array<string>; cancelled?: boolean };
+  BackupResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; lastRun?: Schemas["BackupRun"]; lastSuccessAt?: string; nextRunAt?: string; runningSince?: string; repositories?: Array<string> };
   CellResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; readyAt?: string; addresses?: Array<string>; processes?: { total: number; running: number; summary?: string }; backups?: Array<string>; layer?: string; ports?: Array<Schemas["PortClaim"]>; restarts?: number };
   ReachedLimit: { kind: string; field: string; bytes?: number };
   ProcessExit: { reason: "Completed" | "Error" | "Signaled" | "OOMKilled" | "Stopped" | "Unhealthy" | "StartFailed" | "Lost"; summary: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; pid?: number; startedAt?: string; finishedAt: string; message: string };

@@ -191,6 +191,9 @@ public struct ServiceContext: Sendable {
   public var userFolders = UserFolders()
   /// It need not exist.
   public var configurationFile: String?
+  /// Whether the daemon runs on a copy that `aetherd restore --rehearse` has made. The original may still be running,
+  /// so no service may act in its name.
+  public var isRehearsal = false
   /// The services that were started before.
   public var services: [any Service] = []
 

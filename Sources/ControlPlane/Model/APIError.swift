@@ -31,7 +31,7 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
 
   /// For code that must tell apart errors with the same ``Code``. Clients do not get it.
   public enum Cause: Codable, Sendable, Equatable {
-    case expired, neverCreated, diskFull
+    case expired, neverCreated, diskFull, locked
     /// In the words of whoever has refused.
     case refused(reason: String)
   }

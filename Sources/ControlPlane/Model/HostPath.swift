@@ -86,5 +86,5 @@ extension String {
   }
 
   /// Whether this path is `folder` or lies below it.
-  func lies(in folder: String) -> Bool { folder == "/" || (self + "/").utf8.starts(with: (folder + "/").utf8) }
+  public func lies(in folder: String) -> Bool { folder == "/" || (self + "/").utf8.starts(with: (folder + "/").utf8) }
 }

@@ -77,6 +77,8 @@ public struct KindDefinition: Sendable {
   public var servesWorkloads = false
   /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.
   public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
+  /// Returns the directories and files of the node that a resource can write to. It is `nil` if the kind has none.
+  public var writtenHostPaths: (@Sendable (_ resource: Resource) -> [String])?
   public var site = Site.controlPlane
   /// Of networks: whether all that is tied to one must be on one node, even if nodes have tunnels to each other.
   public var keepsUsersTogether: (@Sendable (_ resource: Resource) -> Bool)?

@@ -107,6 +107,22 @@ extension KindRegistry {
   }
 }
 
+extension Metadata {
+  /// The annotation that lists the files of a pod's Compose project, separated by commas.
+  public static let projectFilesAnnotation = "compose/files"
+  /// The annotation that names the directory of a pod's Compose project, if the first file is not in it.
+  public static let projectDirectoryAnnotation = "compose/directory"
+
+  /// The directory against which the project that this workload is part of resolves its relative paths.
+  public var projectDirectory: String? {
+    if let directory = annotations[Self.projectDirectoryAnnotation] { return directory }
+    guard let files = annotations[Self.projectFilesAnnotation], files.hasPrefix("/") else { return nil }
+    // The name of a directory may contain a comma, but all paths in the list are absolute.
+    let firstFile = files[..<(files.firstRange(of: ",/")?.lowerBound ?? files.endIndex)]
+    return ResourceName.parent(String(firstFile))
+  }
+}
+
 extension ResourceKey {
   /// The resource as messages name it, such as `pod shop/db`.
   public var label: String { "\(kind.lowercased()) \(name)" }

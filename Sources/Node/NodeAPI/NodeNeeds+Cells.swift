@@ -9,11 +9,18 @@ extension NodeNeeds {
     self.init()
     let spec = V1.Cell.Spec(resource.spec).only(.mounts, .network, .ports, .isolation)
     for mount in spec.mounts { tie(resource, to: V1.Volume.kind, mount.volume) }
-    writesToHost = spec.mounts.contains { $0.source != nil && $0.mode == .readWrite }
+    writesToHost = !resource.writableMountSources.isEmpty
     for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }
     hasFixedAddress = spec.network.map { $0.address != nil || $0.others.contains { $0.address != nil } } ?? false
     ports = spec.ports.map { "\($0.protocol == .udp ? "udp" : "tcp")/\($0.hostPort)" }
     if resource.kind == V1.Machine.kind || spec.isolation == .machine { features = [NodeNeeds.machines] }
+  }
+}
+
+extension Resource {
+  /// The paths of the node that `spec.mounts` of a cell, machine or agent mounts writable.
+  public var writableMountSources: [String] {
+    V1.Cell.Spec(spec).only(.mounts).mounts.filter { $0.mode == .readWrite }.compactMap(\.source)
   }
 }
 

@@ -6,11 +6,15 @@ import System
 public final class FolderArchive {
   /// Gets an entry with its status and the descriptor of its folder; false leaves it out.
   public typealias Selection = (TreePath, stat, _ folder: Int32) throws -> Bool
+  /// Gets an entry that is left out because it cannot be archived, with the number of the system's error. That is
+  /// `ENAMETOOLONG` for a path that is too long or too deep.
+  public typealias SkipHandler = (TreePath, _ errno: Int32) -> Void
 
   private let writer: TarWriter
   private let device: dev_t
   private let includes: (TreePath) -> Bool
   private var select: Selection?
+  private var onSkip: SkipHandler?
   /// The first name of each file that has several, by its number on the file system.
   private var linked: [ino_t: TreePath] = [:]
 
@@ -30,20 +34,25 @@ public final class FolderArchive {
     try archive.writer.finish()
   }
 
-  /// Writes the selected entries below `folder`, on all file systems. An entry that cannot be read is an error.
+  /// Writes the selected entries below `folder`, on all file systems.
+  ///
+  /// - Parameter onSkip: Gets the entries that cannot be opened or archived. Without it, they are an error.
   public static func write(
-    _ folder: String, selecting select: @escaping Selection, to output: @escaping (UnsafeRawBufferPointer) -> Bool
+    _ folder: String, selecting select: @escaping Selection, onSkip: SkipHandler? = nil,
+    to output: @escaping (UnsafeRawBufferPointer) -> Bool
   ) throws(TarError) {
     let top = try reading { () throws(SystemError) in try FileDescriptor.directory(folder) }
     let archive = FolderArchive(writer: try TarWriter(output), device: 0) { _ in true }
     archive.select = select
+    archive.onSkip = onSkip
     try archive.add(top, .top)
     try archive.writer.finish()
   }
 
   /// Visits the entries below `folder` in the order of an archive; false skips the contents of a folder.
-  public static func walk(_ folder: String, _ visit: @escaping Selection) throws(TarError) {
-    try write(folder, selecting: { try visit($0, $1, $2) && $1.st_mode & S_IFMT == S_IFDIR }, to: { _ in true })
+  public static func walk(_ folder: String, onSkip: SkipHandler? = nil, _ visit: @escaping Selection) throws(TarError) {
+    let entersFolder: Selection = { try visit($0, $1, $2) && $1.st_mode & S_IFMT == S_IFDIR }
+    try write(folder, selecting: entersFolder, onSkip: onSkip, to: { _ in true })
   }
 
   /// Writes the file, link or folder `name` of `folder`, under that name.
@@ -102,17 +111,30 @@ public final class FolderArchive {
     }
     defer { closedir(stream) }
     var names: [[UInt8]] = []
-    while let entry = readdir(stream) {
+    while true {
+      errno = 0
+      guard let entry = readdir(stream) else { break }
       FileTree.withName(of: entry) { name in
         if !FileTree.isSelfOrParent(name) {
           names.append(Array(UnsafeRawBufferPointer(start: name, count: strlen(name))))
         }
       }
     }
+    // A folder that was removed meanwhile has no entries.
+    if errno != 0, errno != ENOENT { try skip(path, after: "read", errno: errno) }
     return names.sorted { $0.lexicographicallyPrecedes($1) }
   }
 
+  /// Reports an entry for which a system call has failed, or throws if entries may not be skipped.
+  private func skip(_ path: TreePath, after call: String, errno number: Int32) throws(TarError) {
+    // The entry was replaced by a link or a file meanwhile, so another attempt can read it.
+    let wasReplaced = number == ELOOP || number == ENOTDIR
+    guard let onSkip, !wasReplaced else { throw TarError("\(SystemError(call, path.description, errno: number))") }
+    onSkip(path, number)
+  }
+
   private func add(_ path: TreePath, in folder: borrowing FileDescriptor) throws(TarError) {
+    if let onSkip, path.depth > 512 || path.bytes.count >= PATH_MAX { return onSkip(path, ENAMETOOLONG) }
     // Each level takes up to 5 kB of the stack, and a descriptor.
     guard path.depth <= 512 else { throw TarError("the path \(path) has more than 512 parts") }
     // It could not be unpacked.
@@ -121,7 +143,7 @@ public final class FolderArchive {
     // What was removed meanwhile is left out.
     guard path.withName({ fstatat(folder.raw, $0, &status, AT_SYMLINK_NOFOLLOW) }) == 0 else {
       if errno == ENOENT || select == nil { return }
-      throw TarError("\(SystemError("stat", path.description, errno: errno))")
+      return try skip(path, after: "stat", errno: errno)
     }
     do { if try select?(path, status, folder.raw) == false { return } } catch { throw TarError("\(error)") }
     var entry = TarEntry(name: Array(path.bytes), kind: .file, attributes: FileAttributes(status))
@@ -136,11 +158,12 @@ public final class FolderArchive {
     switch type {
     case S_IFDIR, S_IFREG:
       let raw = path.withName { openat(folder.raw, $0, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) }
-      if raw < 0, errno == ENOENT {
+      guard raw >= 0 else {
+        let number = errno
         linked[status.st_ino] = nil
+        if number != ENOENT { try skip(path, after: "open", errno: number) }
         return
       }
-      guard raw >= 0 else { throw TarError("\(SystemError("open", path.description, errno: errno))") }
       let file = FileDescriptor(owning: raw)
       if type == S_IFDIR { return try add(file, path) }
       entry.attributes = try attributes(of: file, path)

@@ -51,6 +51,8 @@ public struct Dialer: Sendable {
   public var direct: [String] = []
   /// The networks in `outbound.deny`.
   public var denied: [IPNetwork] = []
+  /// Whether all connections are refused, as while a restore is rehearsed.
+  public var isOffline = false
   /// Returns whether an address belongs to a cell. Such an address counts as one of the node.
   public var isInternalAddress: @Sendable (IPNetwork) -> Bool = { _ in false }
   /// The path of a file with all trusted CA certificates, or `nil` to use those of the system.
@@ -73,8 +75,13 @@ public struct Dialer: Sendable {
     denied.contains { $0.contains(address) || $0.contains(address.target) }
   }
 
+  private func requireOnline() throws(Refusal) {
+    if isOffline { throw Refusal(description: "this host is rehearsing a restore, and makes no outbound connections") }
+  }
+
   /// Returns the addresses that the scope allows. Throws if there are none.
   public func allowed(_ addresses: [SocketAddress], _ scope: Scope) throws(Refusal) -> [SocketAddress] {
+    try requireOnline()
     var reason = "has a link-local, multicast or metadata address"
     let allowed = addresses.filter { address in
       guard let ip = IPNetwork(address.host) else { return false }
@@ -101,6 +108,7 @@ public struct Dialer: Sendable {
 
   /// Checks a host against the scope, and chooses between a direct connection and the proxy.
   public func route(to host: String, port: UInt16, _ scope: Scope) async throws -> Route {
+    try requireOnline()
     // Proxies drop the dots at the end of a name.
     let name = String(host.lowercased().reversed().drop { $0 == "." }.reversed())
     guard let proxy, !direct.contains(where: { ("." + name).hasSuffix("." + $0) }) else {

@@ -1,6 +1,7 @@
 import System
 import Arguments
 import AuraeAPI
+import BackupFormat
 import ClusterService
 import EtcdStore
 import Gateway
@@ -41,6 +42,8 @@ struct Configuration: Sendable {
   var changesKept = 100_000
   /// Where the resources are, if not in the state directory.
   var etcd: EtcdSettings?
+  /// Whether the state folder is a copy that `aetherd restore --rehearse` has made.
+  private(set) var isRehearsal = false
   /// What the settings were read from.
   private(set) var arguments: ParsedArguments
   private(set) var file: JSON = [:]
@@ -138,6 +141,9 @@ extension Configuration {
       // The leader may be newer. A node that did not start could not be updated; and the leader checks every request.
       report("using its own configuration, since that of the cluster is not understood: \(error.message)")
     }
+    isRehearsal = StateRestore.isRehearsal(in: paths.state)
+    // A rehearsal keeps to the store that was restored with it, and leaves the original's etcd alone.
+    if isRehearsal { etcd = nil }
     if auraed?.isVerbose == true { log.level = "trace" }
     if auraed?.isNested == true {
       // The outer daemon may have the port, and nothing adopts the workloads of a nested one.

@@ -43,6 +43,10 @@ enum Daemon {
     defer { trimming.cancel() }
 
     try configuration.outbound.apply(runtime: configuration.paths.runtime)
+    if configuration.isRehearsal {
+      Dialer.shared.isOffline = true
+      logger.warning("this is the rehearsal of a restore: no jobs, alerts, cluster, backups or outbound connections")
+    }
     for listener in configuration.listeners {
       ReservedPorts.reserve(listener.address, isUDP: listener.isUDP, for: listener.field)
     }
@@ -94,6 +98,7 @@ enum Daemon {
     context.clock = clock
     context.userFolders = try UserFolders(
       policy: configuration.policy, file: configuration.paths.state + "/user-folders.json")
+    context.isRehearsal = configuration.isRehearsal
     context.configurationFile = configuration.paths.configuration
     context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
     access.share(by: context.membership.files)

@@ -11,18 +11,22 @@ enum RepositoryRestore {
     .value(
       "password-file", nil, "FILE", "File with the repository password [default: $RESTIC_PASSWORD, or prompt]",
       completion: .files),
-    .value("from", nil, "ID", "Backup to restore [default: the latest]"),
+    .value("from", nil, "ID", "Backup to restore [default: the one made last]"),
     .value("node", nil, "NAME", "Node or host to restore, if the repository has several"),
     .value("option", "o", "KEY=VALUE", "Extended restic option, as in spec.options", isRepeatable: true),
-    .value("without", nil, "UID", "Skip the data of this resource, for example if it is damaged", isRepeatable: true),
+    .value(
+      "without", nil, "UID|PATH", "Skip the data of this resource or this host path, for example if it is damaged",
+      isRepeatable: true),
     .flag("list", nil, "Only list the backups in the repository"),
     .flag("replace", nil, "Stop the existing workloads and move the existing state aside"),
+    .flag("rehearse", nil, "Make a copy that runs no jobs, sends no alerts, joins no cluster and makes no backups"),
   ]
 
   /// Returns whether the arguments refer to a restic repository.
   static func applies(to arguments: ParsedArguments) -> Bool {
     let source = arguments.operand("DIR") ?? ""
-    return Restic.isRemote(source) || Files.exists(source + "/config")
+    let hasStoragePrefix = !source.hasPrefix("/") && RepositoryLocation(source) != nil
+    return hasStoragePrefix || Files.exists(source + "/config")
       || options.contains { arguments.isGiven($0.name) }
   }
 
@@ -33,17 +37,17 @@ enum RepositoryRestore {
     let paths = configuration.paths
     let (restic, snapshots) = try await open(arguments)
     guard !arguments.flag("list") else {
-      for snapshot in snapshots { printOut("\(snapshot.run)  \(snapshot.host)  \(snapshot.role.rawValue)") }
+      for snapshot in snapshots { printOut("\(snapshot.run.id)  \(snapshot.host)  \(snapshot.role.rawValue)") }
       return
     }
-    let hosts = Set(snapshots.filter { $0.run == arguments.value("from") ?? $0.run }.map(\.host)).sorted()
+    let hosts = Set(snapshots.filter { $0.run.id == arguments.value("from") ?? $0.run.id }.map(\.host)).sorted()
     guard hosts.count <= 1 else {
       throw UsageError("--node is missing; accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
     }
     if arguments.value("from") == nil, let latest = snapshots.last, latest.role != .complete {
-      let complete = snapshots.last { $0.role == .complete }.map { ", or the last complete one with --from \($0.run)" }
+      let complete = snapshots.last { $0.role == .complete }.map { ", or the last complete one with --from \($0.run.id)" }
       throw APIError(
-        .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run)\(complete ?? "")")
+        .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run.id)\(complete ?? "")")
     }
     let restore = StateRestore(state: paths.state)
     func requireStoppedAndReplaceable() throws {
@@ -65,7 +69,8 @@ enum RepositoryRestore {
     defer { try? Files.removeTree(restore.work) }
     let download = try await fetch(restic, snapshots, arguments, into: restore.work + "/download")
     report("unpacking")
-    let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }
+    let isRehearsal = arguments.flag("rehearse")
+    let count = try await Thread.attempt(name: "restore") { try restore.prepare(download, isRehearsal: isRehearsal) }
     try requireStoppedAndReplaceable()
     if try !restore.existing().isEmpty {
       // Failures are only reported, since damage to the old state may be the reason for the restore.
@@ -73,13 +78,23 @@ enum RepositoryRestore {
         do { try await service.endWork(paths.services) } catch { report("while stopping workloads: \(error)") }
       }
     }
+    // Host paths are downloaded beside their targets, which no workload may be able to reach meanwhile.
+    let hostPaths = try await HostPathsRestore(download, reserved: [paths.state, paths.runtime], report: report)
+    defer { hostPaths.cleanUp() }
+    let hostPathLines = try hostPaths.commit()
     let aside = try restore.commit(download, configuration: paths.configuration)
     printOut(
-      "backup \(download.snapshot.run) of \(download.snapshot.host) restored to \(paths.state): \(count) resources, with their data and keys"
+      "backup \(download.snapshot.run.id) of \(download.snapshot.host) restored to \(paths.state): \(count) resources, with their data and keys"
     )
     if let aside { printOut("what was there before is in \(aside)") }
-    if try Configuration(arguments).etcd != nil {
-      printOut("if etcd has lost the resources too, run `aetherd migrate --to etcd`")
+    for line in hostPathLines { printOut(line) }
+    if isRehearsal {
+      printOut(
+        "this is a rehearsal: the daemon runs no jobs, sends no alerts, joins no cluster and makes no backups; "
+          + "workloads start, and keep their own network access")
+    } else if try Configuration(arguments).etcd != nil {
+      printOut("if etcd has lost the resources too, run `aetherd migrate --to etcd` on the first control plane")
+      printOut("if etcd has them, or on any further control plane, move \(configuration.store.own) away instead")
     }
     for warning in download.manifest.warnings { report(warning) }
     guard download.manifest.problems.isEmpty else {
@@ -96,8 +111,8 @@ enum RepositoryRestore {
     async throws -> Download
   {
     var download = try await Download(restic, run: arguments.value("from"), among: snapshots, into: folder)
-    for uid in arguments.all("without") { try download.omit(uid: uid) }
-    do { try await download.fetch(nil) { report($0) } } catch let error as APIError {
+    for name in arguments.all("without") { try download.omit(name) }
+    do { try await download.fetchState { report($0) } } catch let error as APIError {
       let advice = download.resources(in: error.message).map {
         "\nto restore all but \($0.kind.lowercased()) \($0.metadata.name), add --without \($0.metadata.uid)"
       }
@@ -123,9 +138,10 @@ enum RepositoryRestore {
     }
     environment["RESTIC_PASSWORD"] = try Restic.trimmedSecret(password, of: "the password")
     let source = arguments.operand("DIR") ?? ""
-    let restic = Restic(
-      repository: Restic.isRemote(source) ? source : try Configuration.absolute(source), environment: environment,
+    var restic = Restic(
+      repository: RepositoryLocation(source) != nil ? source : try Configuration.absolute(source), environment: environment,
       options: arguments.all("option"))
+    restic.onWarning = { report($0) }
     guard let node = arguments.value("node") else {
       return (restic, try await restic.snapshots().filter(\.hasManifest))
     }

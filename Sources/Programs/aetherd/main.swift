@@ -62,8 +62,9 @@ enum Program {
       Command(
         "restore", "Restore this node, or only its store, from a backup",
         discussion: """
-          From the repository of a Backup resource, it restores everything: resources, data, keys and the
-          configuration.
+          From the repository of a Backup resource, it restores everything: resources, data, keys, the
+          configuration and host directories. A host directory that is in the way is kept, and the restored one
+          is put beside it.
           From a directory written by `aetherd backup`, it restores only the store. The store must not exist,
           so move the old one away first.
           """, options: RepositoryRestore.options,

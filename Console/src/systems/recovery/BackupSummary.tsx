@@ -29,7 +29,7 @@ const startOf = ({ id }: Snapshot) => id.replace(/^(....)(..)(..)-(..)(..)(..).*
 
 /** Shows the last run of a backup, its snapshots and its settings. */
 export default function BackupSummary({ resource }: ResourceProps) {
-  const { repository, secret = "", schedule, timeZone = "UTC" } = specOf<BackupSpec>(resource);
+  const { repository, secret = "", schedule, timeZone = "UTC", include = [], exclude = [] } = specOf<BackupSpec>(resource);
   const keep = resource.spec.keep ?? valueAt(kindOf(resource.kind)?.schema, "properties.keep.default") ?? {};
   const { lastRun, lastSuccessAt, nextRunAt } = statusOf<"backups">(resource);
   // The status message at the top of the page already shows some of the problems and warnings.
@@ -59,6 +59,8 @@ export default function BackupSummary({ resource }: ResourceProps) {
             ["Repository", repository],
             ["Secret", <a key="secret" href={href("secrets", secret)}>{secret}</a>],
             ["Schedule", schedule ? `${schedule} (${timeZone})` : "None"],
+            ["Included host paths", include.join(", ") || "Those of Compose projects"],
+            ["Excluded", exclude.join(", ") || "Nothing"],
             ["Retention", Object.entries(keep as object).map(([period, count]) => `${period} ${count}`).join(", ")],
           ]}
         />

@@ -10,24 +10,32 @@ import { useProgress } from "./progress";
 
 export type Snapshot = Schemas["BackupRuns"]["items"][number];
 
-const kinds: Schemas["BackupRestore"]["kind"][] = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"];
+const hostPath = "HostPath";
+const kinds: NonNullable<Schemas["BackupRestore"]["kind"]>[] = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"];
 const suggestionsMax = 200;
 
-/** A dialog that restores one resource from `snapshot`, or else from the latest snapshot. */
+/** A dialog that restores one resource or host path from `snapshot`, or else from the latest snapshot. */
 export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapshot; onClose: () => void }) {
   const { resource, snapshot, onClose } = props;
-  const [form, bind] = useForm({ kind: "Volume", name: "", as: "", owner: "" });
+  const [form, bind] = useForm({ kind: "Volume", name: "", as: "", owner: "", onto: "" });
   const { post, progress } = useProgress(resource);
   const nameListId = useId();
   const name = form.name.trim();
+  const isHostPath = form.kind === hostPath;
   const options = {
     as: form.as.trim() || undefined,
     from: snapshot?.id,
     node: snapshot?.node,
-    owner: form.owner.trim() || undefined,
+    onto: form.onto.trim() || undefined,
+    owner: isHostPath ? undefined : form.owner.trim() || undefined,
   };
-  const isTaken = !options.owner && resourcesOf(form.kind).some(({ metadata }) => metadata.name === name);
-  const restore = async () => {
+  const existing = isHostPath ? [] : resourcesOf(form.kind);
+  const isTaken = !options.owner && existing.some(({ metadata }) => metadata.name === name);
+  const restorePath = async () => {
+    const { path } = await post<Schemas["RestoredPath"]>("restores", { path: name, ...options });
+    toast(`Restored ${path}`);
+  };
+  const restoreResource = async () => {
     const restored = await post<Resource>("restores", { kind: form.kind, name, ...options });
     toast(`Restored ${label(restored.kind).toLowerCase()} ${restored.metadata.name}`);
     if (restored.metadata.owner === session.owner) location.hash = hrefOf(restored);
@@ -36,24 +44,26 @@ export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapsh
     if (!value) return [];
     return [option === "owner" ? "--of" : `--${option}`, value];
   });
+  const operand = isHostPath ? name : `${kindOf(form.kind)?.singular}/${name}`;
   return (
     <FormDialog
       title={`Restore from ${snapshot ? `snapshot ${snapshot.id}` : "the latest snapshot"}`}
       submit="Restore"
-      command={["backup", "restore", resource.metadata.name, `${kindOf(form.kind)?.singular}/${name}`, ...flags]}
-      onSubmit={restore}
+      command={["backup", "restore", resource.metadata.name, operand, ...flags]}
+      onSubmit={isHostPath ? restorePath : restoreResource}
       onClose={onClose}
     >
       <Field label="Kind">
         <select {...bind("kind")}>
           {kinds.filter(kindOf).map((kind) => <option key={kind} value={kind}>{label(kind)}</option>)}
+          <option value={hostPath}>Host directory or file</option>
         </select>
       </Field>
-      <Field label="Name" hint="The name that it had at the time of the backup.">
+      <Field label={isHostPath ? "Path" : "Name"} hint="As it was at the time of the backup.">
         <input required list={nameListId} autoComplete="off" {...bind("name")} />
       </Field>
       <datalist id={nameListId}>
-        {resourcesOf(form.kind).slice(0, suggestionsMax).map(({ metadata }) => (
+        {existing.slice(0, suggestionsMax).map(({ metadata }) => (
           <option
             key={metadata.uid}
             value={metadata.name}
@@ -66,9 +76,16 @@ export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapsh
       >
         <input required={isTaken} {...bind("as")} />
       </Field>
-      <Field label="Owner">
-        <input placeholder={session.owner} {...bind("owner")} />
-      </Field>
+      {!isHostPath && (
+        <Field label="Owner">
+          <input placeholder={session.owner} {...bind("owner")} />
+        </Field>
+      )}
+      {session.isCluster && (
+        <Field label="Onto node" hint="Default: the node that it was on if that is connected, or the leader.">
+          <input {...bind("onto")} />
+        </Field>
+      )}
       {progress}
     </FormDialog>
   );

@@ -7,9 +7,10 @@ import { useProgress } from "./progress";
 export default function RunBackup({ resource, onClose }: ResourceProps & { onClose: () => void }) {
   const { post, progress } = useProgress(resource);
   const run = async () => {
-    const { id, addedBytes, problems } = await post<Schemas["BackupRun"]>("runs");
+    const { id, addedBytes, problems, leftOut = [] } = await post<Schemas["BackupRun"]>("runs");
     if (problems.length > 0) throw new Error(problems.join("\n"));
-    toast(`Backup ${id} is complete, with ${bytes(addedBytes)} of new data`);
+    const exception = leftOut.length > 0 ? `, but leaves out ${leftOut.slice(0, 3).join(", ")}` : "";
+    toast(`Backup ${id} is complete, with ${bytes(addedBytes)} of new data${exception}`);
   };
   const command = ["backup", "run", resource.metadata.name];
   return (

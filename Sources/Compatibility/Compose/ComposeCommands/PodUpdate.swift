@@ -10,11 +10,12 @@ import Model
 /// Creates or updates one pod so that it matches the Compose file.
 struct PodUpdate: Sendable {
   /// The annotation that lists the Compose files of a pod, which `ls` prints.
-  static let filesAnnotation = "compose/files"
+  static let filesAnnotation = Metadata.projectFilesAnnotation
 
   private let workload: Translation.Workload
   private let application: Application
   private let files: [String]
+  private let directory: String
   /// Whether the pod is recreated even if nothing has changed.
   var recreates = false
   /// Whether an existing pod takes only its number of replicas from the file.
@@ -26,6 +27,7 @@ struct PodUpdate: Sendable {
     self.workload = workload
     application = preparation.application
     files = preparation.project.files
+    directory = preparation.project.directory
   }
 
   private var name: String { workload.name }
@@ -51,6 +53,9 @@ struct PodUpdate: Sendable {
     if before?.resource.annotation(Self.filesAnnotation) != "" {
       // An existing pod without the annotation was declared in another way, and is not changed just to add it.
       pod.metadata.annotations[Self.filesAnnotation] = files.joined(separator: ",")
+      if files.first.flatMap(ResourceName.parent) != directory {
+        pod.metadata.annotations[Metadata.projectDirectoryAnnotation] = directory
+      }
     }
     spec.stopped = isStopped ? true : nil
     pod.spec = spec.json

@@ -6,34 +6,41 @@ import Model
 
 extension V1 {
   public enum Backup: ResourceKind {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Backup","title":"Backup","description":"Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one.","type":"object","additionalProperties":false,"required":["repository","secret"],"properties":{"repository":{"description":"/FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.","type":"string","minLength":1,"maxLength":255,"x-refers-to":"Secret"},"options":{"description":"Extended restic options, such as s3.region=eu-west-1.","type":"array","maxItems":32,"items":{"type":"string","minLength":3,"maxLength":1024}},"schedule":{"description":"Schedule in the same format as for jobs, such as \"0 2 * * *\" or @daily. Default: manual backups only.","type":"string","minLength":1,"maxLength":255},"timeZone":{"description":"The time zone of the schedule.","type":"string","minLength":1,"maxLength":255,"default":"UTC"},"keep":{"description":"Retention policy for complete backups.","type":"object","additionalProperties":false,"minProperties":1,"default":{"last":3,"daily":7,"weekly":4,"monthly":6},"properties":{"last":{"description":"Number of most recent backups to keep.","type":"integer","minimum":1,"maximum":100000},"hourly":{"description":"Number of hourly backups to keep: the last one of each hour.","type":"integer","minimum":1,"maximum":100000},"daily":{"description":"Number of daily backups to keep: the last one of each day.","type":"integer","minimum":1,"maximum":100000},"weekly":{"description":"Number of weekly backups to keep: the last one of each week.","type":"integer","minimum":1,"maximum":100000},"monthly":{"description":"Number of monthly backups to keep: the last one of each month.","type":"integer","minimum":1,"maximum":100000},"yearly":{"description":"Number of yearly backups to keep: the last one of each year.","type":"integer","minimum":1,"maximum":100000}}},"verifyPercent":{"description":"Percentage of the repository's data that is read back after each backup. Its structure is always checked.","type":"integer","minimum":0,"maximum":100,"default":2},"pauseLimit":{"description":"How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete.","type":["string","number"],"format":"duration","default":"1m"},"lateAfter":{"description":"A scheduled backup that has not finished this long after it was due counts as failed, for alerts.","type":["string","number"],"format":"duration","default":"6h"},"hooks":{"description":"Commands to run in workloads, for example to dump a database to its volume.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"A cell, a deployment, a pod, or POD/CONTAINER.","type":"string","minLength":1,"maxLength":255},"owner":{"description":"Owner of the workload. Default: the backup's owner.","type":"string","minLength":1,"maxLength":255},"before":{"description":"Runs before the backup. If it fails, the backup is incomplete.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"after":{"description":"Runs after the backup, even if it failed.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"timeout":{"description":"Timeout of each command.","type":["string","number"],"format":"duration","default":"10m"}}}}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Backup","title":"Backup","description":"Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one.","type":"object","additionalProperties":false,"required":["repository","secret"],"properties":{"repository":{"description":"/FOLDER, sftp:USER@HOST:/FOLDER, s3:https://HOST/BUCKET, rest:https://HOST/NAME, azure:CONTAINER:/FOLDER, gs:BUCKET:/FOLDER, b2:BUCKET:FOLDER, swift:CONTAINER:/FOLDER or rclone:REMOTE:FOLDER. The first backup creates it.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with RESTIC_PASSWORD, and with the login of the storage under the names of restic's variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.","type":"string","minLength":1,"maxLength":255,"x-refers-to":"Secret"},"options":{"description":"Extended restic options, such as s3.region=eu-west-1.","type":"array","maxItems":32,"items":{"type":"string","minLength":3,"maxLength":1024}},"include":{"description":"Directories and files of the hosts to save. Those that a Compose project writes to below its own directory are saved anyway.","type":"array","maxItems":256,"items":{"type":"string","minLength":1,"maxLength":1024}},"exclude":{"description":"Directories and files of the hosts that are neither saved nor reported. node/NAME leaves out a whole node.","type":"array","maxItems":256,"items":{"type":"string","minLength":1,"maxLength":1024}},"schedule":{"description":"Schedule in the same format as for jobs, such as \"0 2 * * *\" or @daily. Default: manual backups only.","type":"string","minLength":1,"maxLength":255},"timeZone":{"description":"The time zone of the schedule, and of the days in keep.","type":"string","minLength":1,"maxLength":255,"default":"UTC"},"keep":{"description":"Retention policy for complete backups.","type":"object","additionalProperties":false,"minProperties":1,"default":{"last":3,"daily":7,"weekly":4,"monthly":6},"properties":{"last":{"description":"Number of most recent backups to keep.","type":"integer","minimum":1,"maximum":100000},"hourly":{"description":"Number of hourly backups to keep: the last one of each hour.","type":"integer","minimum":1,"maximum":100000},"daily":{"description":"Number of daily backups to keep: the last one of each day.","type":"integer","minimum":1,"maximum":100000},"weekly":{"description":"Number of weekly backups to keep: the last one of each week.","type":"integer","minimum":1,"maximum":100000},"monthly":{"description":"Number of monthly backups to keep: the last one of each month.","type":"integer","minimum":1,"maximum":100000},"yearly":{"description":"Number of yearly backups to keep: the last one of each year.","type":"integer","minimum":1,"maximum":100000}}},"verifyPercent":{"description":"Percentage of the repository's data that is read back after each backup. Its structure is always checked.","type":"integer","minimum":0,"maximum":100,"default":2},"pauseLimit":{"description":"How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete.","type":["string","number"],"format":"duration","default":"1m"},"timeout":{"description":"A backup, restore or verification that takes longer is cancelled and fails. The after hooks still run.","type":["string","number"],"format":"duration","default":"24h"},"lateAfter":{"description":"A scheduled backup that has not finished this long after it was due counts as failed, for alerts.","type":["string","number"],"format":"duration","default":"6h"},"hooks":{"description":"Commands to run in workloads, for example to dump a database to its volume.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"A cell, a deployment, a pod, or POD/CONTAINER.","type":"string","minLength":1,"maxLength":255},"owner":{"description":"Owner of the workload. Default: the backup's owner.","type":"string","minLength":1,"maxLength":255},"before":{"description":"Runs before the backup. If it fails, the backup is incomplete.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"after":{"description":"Runs after the backup, even if it failed or was cancelled.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"timeout":{"description":"Timeout of each command.","type":["string","number"],"format":"duration","default":"10m"}}}}}}"##)
     /// Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(repository: String, secret: String, options: [String]? = nil, schedule: String? = nil, timeZone: String? = nil, keep: V1.Backup.Spec.Keep? = nil, verifyPercent: Int64? = nil, pauseLimit: JSON? = nil, lateAfter: JSON? = nil, hooks: [V1.Backup.Spec.Hook]? = nil) {
+      public init(repository: String, secret: String, options: [String]? = nil, include: [String]? = nil, exclude: [String]? = nil, schedule: String? = nil, timeZone: String? = nil, keep: V1.Backup.Spec.Keep? = nil, verifyPercent: Int64? = nil, pauseLimit: JSON? = nil, timeout: JSON? = nil, lateAfter: JSON? = nil, hooks: [V1.Backup.Spec.Hook]? = nil) {
         object = [:]
         object.add("repository", repository)
         object.add("secret", secret)
         object.add("options", options)
+        object.add("include", include)
+        object.add("exclude", exclude)
         object.add("schedule", schedule)
         object.add("timeZone", timeZone)
         object.add("keep", keep)
         object.add("verifyPercent", verifyPercent)
         object.add("pauseLimit", pauseLimit)
+        object.add("timeout", timeout)
         object.add("lateAfter", lateAfter)
         object.add("hooks", hooks)
       }
-      public enum Field: String, CaseIterable, Sendable { case repository, secret, options, schedule, timeZone, keep, verifyPercent, pauseLimit, lateAfter, hooks }
-      /// /FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it.
+      public enum Field: String, CaseIterable, Sendable { case repository, secret, options, include, exclude, schedule, timeZone, keep, verifyPercent, pauseLimit, timeout, lateAfter, hooks }
+      /// /FOLDER, sftp:USER@HOST:/FOLDER, s3:https://HOST/BUCKET, rest:https://HOST/NAME, azure:CONTAINER:/FOLDER, gs:BUCKET:/FOLDER, b2:BUCKET:FOLDER, swift:CONTAINER:/FOLDER or rclone:REMOTE:FOLDER. The first backup creates it.
       public var repository: String { get { object.value("repository", or: nil) } set { object.set("repository", newValue) } }
-      /// A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+      /// A secret with RESTIC_PASSWORD, and with the login of the storage under the names of restic's variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
       public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
       /// Extended restic options, such as s3.region=eu-west-1.
       public var options: [String] { get { object.value("options", or: nil) } set { object.set("options", newValue) } }
+      /// Directories and files of the hosts to save. Those that a Compose project writes to below its own directory are saved anyway.
+      public var include: [String] { get { object.value("include", or: nil) } set { object.set("include", newValue) } }
+      /// Directories and files of the hosts that are neither saved nor reported. node/NAME leaves out a whole node.
+      public var exclude: [String] { get { object.value("exclude", or: nil) } set { object.set("exclude", newValue) } }
       /// Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only.
       public var schedule: String? { get { object.value("schedule") } set { object.set("schedule", newValue) } }
-      /// The time zone of the schedule.
+      /// The time zone of the schedule, and of the days in keep.
       public var timeZone: String { get { object.value("timeZone", or: "UTC") } set { object.set("timeZone", newValue) } }
       /// Retention policy for complete backups.
       public var keep: V1.Backup.Spec.Keep { get { object.value("keep", or: ["last": 3, "daily": 7, "weekly": 4, "monthly": 6]) } set { object.set("keep", newValue) } }
@@ -41,6 +48,8 @@ extension V1 {
       public var verifyPercent: Int64 { get { object.value("verifyPercent", or: 2) } set { object.set("verifyPercent", newValue) } }
       /// How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete.
       public var pauseLimit: Duration { object.value("pauseLimit", or: "1m") }
+      /// A backup, restore or verification that takes longer is cancelled and fails. The after hooks still run.
+      public var timeout: Duration { object.value("timeout", or: "24h") }
       /// A scheduled backup that has not finished this long after it was due counts as failed, for alerts.
       public var lateAfter: Duration { object.value("lateAfter", or: "6h") }
       /// Commands to run in workloads, for example to dump a database to its volume.
@@ -89,7 +98,7 @@ extension V1 {
         public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
         /// Runs before the backup. If it fails, the backup is incomplete.
         public var before: [String] { get { object.value("before", or: nil) } set { object.set("before", newValue) } }
-        /// Runs after the backup, even if it failed.
+        /// Runs after the backup, even if it failed or was cancelled.
         public var after: [String] { get { object.value("after", or: nil) } set { object.set("after", newValue) } }
         /// Timeout of each command.
         public var timeout: Duration { object.value("timeout", or: "10m") }
@@ -100,7 +109,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Backup.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, lastRun: V1.BackupRun? = nil, lastSuccessAt: Timestamp? = nil, nextRunAt: Timestamp? = nil, repositories: [String]? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Backup.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, lastRun: V1.BackupRun? = nil, lastSuccessAt: Timestamp? = nil, nextRunAt: Timestamp? = nil, runningSince: Timestamp? = nil, repositories: [String]? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -116,9 +125,10 @@ extension V1 {
         object.add("lastRun", lastRun)
         object.add("lastSuccessAt", lastSuccessAt)
         object.add("nextRunAt", nextRunAt)
+        object.add("runningSince", runningSince)
         object.add("repositories", repositories)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, lastRun, lastSuccessAt, nextRunAt, repositories }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, lastRun, lastSuccessAt, nextRunAt, runningSince, repositories }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -140,6 +150,8 @@ extension V1 {
       public var lastRun: V1.BackupRun? { get { object.value("lastRun") } set { object.set("lastRun", newValue) } }
       public var lastSuccessAt: Timestamp? { get { object.value("lastSuccessAt") } set { object.set("lastSuccessAt", newValue) } }
       public var nextRunAt: Timestamp? { get { object.value("nextRunAt") } set { object.set("nextRunAt", newValue) } }
+      /// The start of the run that is in progress
+      public var runningSince: Timestamp? { get { object.value("runningSince") } set { object.set("runningSince", newValue) } }
       /// Repositories that have been written to
       public var repositories: [String] { get { object.value("repositories", or: nil) } set { object.set("repositories", newValue) } }
       public typealias Usage = V1.Alert.Status.Usage

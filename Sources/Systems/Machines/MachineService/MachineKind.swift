@@ -27,6 +27,10 @@ enum MachineKind {
       },
       rights: { rights(Typed(expecting: $0)) },
       consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
+    definition.writtenHostPaths = { resource in
+      let disks = Typed<V1.Machine>(expecting: resource).spec.disks.filter { $0.mode == .readWrite }
+      return resource.writableMountSources + disks.map(\.source)
+    }
     definition.site = .node { resource in
       var needs = NodeNeeds(cellOrMachine: resource)
       needs.tie(resource, to: SnapshotCore.definition.kind, Typed<V1.Machine>(expecting: resource).spec.from)

@@ -250,10 +250,13 @@ final class Mesh: @unchecked Sendable {
     Task(executorPreference: loop) { [self, options] in
       var failure: String?
       do {
+        var dialer = Dialer.shared
+        // In the rehearsal of a restore, the members on this host may still reach each other.
+        if case .address(let address) = endpoint, ["127.0.0.1", "::1"].contains(address.host) { dialer.isOffline = false }
         let addresses =
           switch endpoint {
-          case .address(let address): try Dialer.shared.allowed([address], .init(.node))
-          case .host(let name, let port): try await Dialer.shared.addresses(of: name, port: port, .init(.node))
+          case .address(let address): try dialer.allowed([address], .init(.node))
+          case .host(let name, let port): try await dialer.addresses(of: name, port: port, .init(.node))
           }
         _ = try await Connection.connect(
           to: .address(addresses.randomElement() ?? addresses[0]), on: loop, options: options

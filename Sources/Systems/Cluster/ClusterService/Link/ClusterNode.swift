@@ -65,7 +65,9 @@ final class ClusterNode: Sendable {
     } else {
       plane = nil
     }
-    overlay = networks.map { OverlayNode($0, state: state, port: settings.tunnelPort) }
+    // With the original's key, the tunnel of a rehearsal would draw the original's traffic to this host.
+    let tunnelPort = context.isRehearsal ? 0 : settings.tunnelPort
+    overlay = networks.map { OverlayNode($0, state: state, port: tunnelPort) }
     directory = OverlayDirectory(store: store, kinds: kinds, pool: settings.pool)
     uplink = try await Uplink(saved, settings, context, links, content, overlay, authority: plane?.authority)
     if plane == nil { store.sendDeclarations(to: uplink.declare) }
@@ -108,7 +110,7 @@ final class ClusterNode: Sendable {
   func serve(
     _ gateway: Gateway, on group: EventLoopGroup, lead: @escaping @Sendable () async -> Void
   ) throws -> @Sendable () async -> Void {
-    let server = try plane.map { authority, roster in
+    let server = try (context.isRehearsal ? nil : plane).map { authority, roster in
       try NodeServer(
         settings: settings, context: context, gateway: gateway, content: content, authority: authority, roster: roster,
         links: links
@@ -156,6 +158,7 @@ final class ClusterNode: Sendable {
   }
 
   func dial(on group: EventLoopGroup) {
+    guard !context.isRehearsal else { return uplink.state.update { $0.problem = "it is rehearsing a restore" } }
     uplink.state.update { $0.problem = nil }
     // It ends only when it is cancelled.
     dialling.update { $0 = Task { [self] in try? await uplink.run(hello, kinds, on: group) } }

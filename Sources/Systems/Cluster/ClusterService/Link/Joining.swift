@@ -49,7 +49,7 @@ final class Joining: Sendable {
   /// - Returns: gives that up.
   func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () -> Void {
     self.group.update { $0 = group }
-    guard node == nil, let file = settings.join else { return {} }
+    guard node == nil, !context.isRehearsal, let file = settings.join else { return {} }
     let task = Task {
       var said = ""
       var backoff = Backoff(first: .milliseconds(400), last: .seconds(10))
@@ -71,6 +71,9 @@ final class Joining: Sendable {
 
   /// One at a time. A request has the time to get its answer before the restart.
   private func changing<Value>(_ why: String, _ change: (EventLoopGroup) async throws -> Value) async throws -> Value {
+    guard !context.isRehearsal else {
+      throw APIError(.failedPrecondition, "this host is rehearsing a restore, and cannot join or leave a cluster")
+    }
     guard let group = group.value, !isBusy.exchange(true, ordering: .sequentiallyConsistent) else {
       throw APIError(.conflict, "this host is joining or leaving a cluster right now")
     }

@@ -25,7 +25,8 @@ public struct KubernetesService: Service, NodeBackend, RemoteSandboxProvider {
   private var pods: PodSandboxes?
 
   public init(_ settings: Settings, _ context: ServiceContext) throws {
-    guard settings.isOn else {
+    // The pods there belong to the original, and a rehearsal would change and delete them.
+    guard settings.isOn, !context.isRehearsal else {
       configured = nil
       return
     }

@@ -12,6 +12,7 @@ enum CellKind {
     var definition = embedded
     definition.nests = true
     definition.hasOwnFiles = { hasOwnFiles(Typed(expecting: $0)) }
+    definition.writtenHostPaths = { writtenHostPaths(Typed(expecting: $0)) }
     definition.site = .node { cell in
       var needs = NodeNeeds(cellOrMachine: cell)
       if writesToRootDirectory(Typed(expecting: cell)) { needs.writesToHost = true }
@@ -59,6 +60,12 @@ enum CellKind {
   /// Returns whether the cell's root is a writable directory of the node.
   static func writesToRootDirectory(_ cell: Typed<V1.Cell>) -> Bool {
     cell.spec.root.image == nil && cell.spec.root.mode == .readWrite
+  }
+
+  /// Returns the paths of the node that the cell can write to: its mounts, and its root.
+  static func writtenHostPaths(_ cell: Typed<V1.Cell>) -> [String] {
+    let root = writesToRootDirectory(cell) ? [cell.spec.root.path ?? "/"] : []
+    return root + cell.untyped.writableMountSources
   }
 
   static let lossOfFiles = "; its writable layer moves to the trash"

@@ -2,6 +2,7 @@ import CommonSchema
 import ContainersSchema
 import Control
 import Gateway
+import HTTPServer
 import JSON
 import Model
 import Net
@@ -29,9 +30,13 @@ public final class JobService<Processes: Service>: Service {
   public static var contract: [UInt8] { PackageResources.jobs_yaml }
 
   private let figures: JobFigures
+  private let isRehearsal: Bool
   private let approvals = Mutex(ApprovalPolicy())
 
-  public init(_ settings: JobSettings, _ context: ServiceContext) async throws { figures = JobFigures(context.metrics) }
+  public init(_ settings: JobSettings, _ context: ServiceContext) async throws {
+    figures = JobFigures(context.metrics)
+    isRehearsal = context.isRehearsal
+  }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard let job = Typed<V1.Job>(resource) else { return [] }
@@ -41,14 +46,22 @@ public final class JobService<Processes: Service>: Service {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    try requireOriginal()
     try JobKind.requireGuard(of: Run.key("1", of: resource.key), on: resource.key, approvals.withLock { $0 })
     return resource
   }
 
+  private func requireOriginal() throws(APIError) {
+    if isRehearsal { throw APIError(.failedPrecondition, "this host is rehearsing a restore, and runs no jobs") }
+  }
+
   /// A job stands for its latest run.
   public func workloads(_ gateway: Gateway) -> [Workload] {
-    var job = Workload(
-      V1.Job.kind, logs: .parts, control: .fromStore(JobControl(gateway: gateway).respond), usage: .parts)
+    let control: HTTPHandler.Asynchronous = { [self] request, context in
+      try requireOriginal()
+      return try await JobControl(gateway: gateway).respond(request, context)
+    }
+    var job = Workload(V1.Job.kind, logs: .parts, control: .fromStore(control), usage: .parts)
     for verb in [Verb.exec, .copy, .ports] { job.alternatives[verb] = "use the cell that the job runs in" }
     job.describe = { row, resource, _ in
       let job = Typed<V1.Job>(expecting: resource)
@@ -75,6 +88,7 @@ public final class JobService<Processes: Service>: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     approvals.withLock { $0 = gateway.configuration.policy.approvals }
+    guard !isRehearsal else { return {} }
     let scheduler = Scheduler(gateway: gateway, figures: figures)
     let task = Task { if await gateway.membership.leadership() { await scheduler.run() } }
     return {

@@ -9,11 +9,27 @@ import System
 /// files, each ended by a zero byte: `/PATH` for a file in the base snapshot, and `ARCHIVE/PATH` for a shared file,
 /// which is a large file with several hard links that gets an archive of its own. All calls block.
 public struct Changes: Sendable {
+  /// The outcome of ``write(as:in:archived:check:)``.
+  public struct Written: Sendable {
+    /// The hash of ``survey(check:)`` for what was read.
+    public var hash: Int
+    /// The archives of shared files that the list refers to.
+    public var shared: Set<String>
+    public var unsaved: UnsavedPaths
+  }
+
+  /// The error for a file whose contents cannot be read, as on a failing disk. Without it, the folder can be archived.
+  public struct UnreadableFile: Error {
+    public var path: TreePath
+    public var errno: Int32
+  }
+
   /// The path of the folder.
   public var source: String
-  /// When the backup began, in seconds since 1970. The file system was synced afterwards, so that writes through memory
-  /// mappings update the times of files again.
-  public var since: Int
+  /// Tells which files have changed since the backup began.
+  public var detector: ChangeDetector
+  /// The only entry of the folder that counts, or `nil` if all of them do.
+  public var onlyFile: TreePath?
   /// The paths that are left out, as if they were not in the folder.
   public var skipped: Set<TreePath> = []
   /// The paths that the base snapshot does not have, including everything below them.
@@ -21,9 +37,9 @@ public struct Changes: Sendable {
   /// Folders up to this depth are never renamed.
   public var fixedDepth = 0
 
-  public init(source: String, since: Int) {
+  public init(source: String, detector: ChangeDetector) {
     self.source = source
-    self.since = since
+    self.detector = detector
   }
 
   /// Returns whether restic 0.14 would restore a file wrongly: a sparse file with its holes filled, or a symbolic link
@@ -36,22 +52,20 @@ public struct Changes: Sendable {
     return String(validating: path.withName { FileTree.target(of: $0, in: folder) } ?? [], as: UTF8.self) == nil
   }
 
-  /// Returns whether a file has changed since the backup began, or cannot be examined.
-  public func hasChanged(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) != 0 || status.st_ctim.tv_sec >= since
-  }
+  private func counts(_ path: TreePath) -> Bool { !skipped.contains(path) && path == onlyFile ?? path }
 
   /// Walks the folder without copying anything.
   ///
   /// - Returns: Whether there are any changes, and a hash that changes with every write.
   public func survey(check: @escaping () throws -> Void) throws -> (exist: Bool, hash: Int) {
-    var exist = !missingFromBase.isEmpty || hasChanged(source)
+    var exist = !missingFromBase.isEmpty || (onlyFile == nil && detector.hasChanged(source))
     var hasher = Hasher()
-    try FolderArchive.walk(source) { path, status, _ in
+    // Only writing the archive reports what cannot be saved.
+    let onSkip: FolderArchive.SkipHandler = { path, _ in exist = exist || counts(path) }
+    try FolderArchive.walk(source, onSkip: onSkip) { path, status, _ in
       try check()
-      if skipped.contains(path) { return false }
-      exist = exist || status.st_ctim.tv_sec >= since
+      guard counts(path) else { return false }
+      exist = exist || detector.hasChanged(status)
       hasher.combine(path, status)
       return true
     }
@@ -63,24 +77,26 @@ public struct Changes: Sendable {
   /// - Parameters:
   ///   - archived: The archives of shared files that this backup already has.
   ///   - check: Called often. It throws to end the work.
-  /// - Returns: The hash of ``survey(check:)`` for what was read, and the archives of shared files that the list refers
-  ///   to.
+  /// - Throws: ``UnreadableFile`` if the contents of one file cannot be read.
   public func write(as name: String, in staging: String, archived: Set<String>, check: @escaping () throws -> Void)
-    throws -> (hash: Int, shared: Set<String>)
+    throws -> Written
   {
     let archive = try StagedFile("\(staging)/\(name).tar", check: check)
     let list = try StagedFile("\(staging)/\(name).list", check: check)
     var hasher = Hasher()
     var shared: Set<String> = []
     // This stack has one element for each folder above the current entry.
-    var ancestors = [(hasChanged: hasChanged(source), isNew: missingFromBase.contains(.top))]
+    var ancestors = [(hasChanged: detector.hasChanged(source), isNew: missingFromBase.contains(.top))]
+    var unsaved = UnsavedPaths()
+    var currentPath = TreePath.top
     let select: FolderArchive.Selection = { path, status, folder in
       try check()
-      if skipped.contains(path) || status.st_mode & S_IFMT == S_IFSOCK { return false }
+      guard counts(path), status.st_mode & S_IFMT != S_IFSOCK else { return false }
+      currentPath = path
       hasher.combine(path, status)
       ancestors.removeLast(ancestors.count - path.depth)
       let parent = ancestors[path.depth - 1]
-      let hasChanged = status.st_ctim.tv_sec >= since
+      let hasChanged = detector.hasChanged(status)
       let isNew = parent.isNew || missingFromBase.contains(path)
       if status.st_mode & S_IFMT == S_IFDIR {
         // Renaming a folder changes it and its parent, but none of its files.
@@ -91,7 +107,7 @@ public struct Changes: Sendable {
       var sharedArchive = ""
       if hasChanged || isNew {
         guard status.st_mode & S_IFMT == S_IFREG else { return true }
-        if status.st_mtim.tv_sec >= since { Self.touch(path, status, in: folder) }
+        if hasChanged, status.st_mtim.tv_sec >= detector.since { Self.touch(path, status, in: folder) }
         guard status.st_nlink > 1, status.st_size >= 1 << 20 else { return true }
         sharedArchive =
           "shared-\(status.st_dev)-\(status.st_ino)-\(status.st_mtim.tv_sec)-\(status.st_mtim.tv_nsec).tar"
@@ -102,9 +118,34 @@ public struct Changes: Sendable {
       try list.append(Array(sharedArchive.utf8) + [UInt8(ascii: "/")] + path.bytes + [0])
       return false
     }
-    try archive.fill { try FolderArchive.write(source, selecting: select, to: $0) }
+    let onSkip: FolderArchive.SkipHandler = { path, number in if counts(path) { unsaved.add(path, errno: number) } }
+    do {
+      try archive.fill { try FolderArchive.write(source, selecting: select, onSkip: onSkip, to: $0) }
+    } catch let error as TarError {
+      try check()
+      throw try readError(of: currentPath, check: check).map { UnreadableFile(path: currentPath, errno: $0) } ?? error
+    }
     try list.flush()
-    return (hasher.finalize(), shared)
+    return Written(hash: hasher.finalize(), shared: shared, unsaved: unsaved)
+  }
+
+  /// Reads a file to its end, and returns the number of the error that this gives, if any.
+  private func readError(of path: TreePath, check: () throws -> Void) throws -> Int32? {
+    guard let folder = try? FileTree(source).open(path.parent).release() else { return nil }
+    defer { close(folder) }
+    var status = stat()
+    let isRegular =
+      path.withName { fstatat(folder, $0, &status, AT_SYMLINK_NOFOLLOW) } == 0 && status.st_mode & S_IFMT == S_IFREG
+    guard isRegular else { return nil }
+    let file = path.withName { openat(folder, $0, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) }
+    guard file >= 0 else { return errno == ENOENT || errno == ELOOP ? nil : errno }
+    defer { close(file) }
+    var buffer = [UInt8](repeating: 0, count: 1 << 20)
+    while case let count = read(file, &buffer, buffer.count), count != 0 {
+      if count < 0 { return errno }
+      try check()
+    }
+    return nil
   }
 
   /// Updates a file's change time, which keeps the next backup from treating the base snapshot's copy as current. This

@@ -9,25 +9,28 @@ public struct Download: Sendable {
   public private(set) var manifest: Manifest
   public let snapshot: Snapshot
   private let restic: Restic
-  private let folder: String
+  /// The temporary folder.
+  var folder: String
   private var excluded: [String] = []
 
   /// The local folder with the files that were uploaded beside the manifest.
-  var staging: String { folder + snapshot.path }
+  var staging: String { folder + "/staged" }
+  /// The local folder that has the base snapshot's files under their absolute paths.
+  var baseRoot: String { folder + "/base" }
 
   /// Chooses a backup and reads its manifest.
   ///
-  /// - Parameter run: The id of the backup, or `nil` for the latest.
+  /// - Parameter run: The id of the backup, or `nil` for the one that was made last.
   public init(_ restic: Restic, run: String?, among snapshots: [Snapshot], into folder: String) async throws {
     let runs = snapshots.filter(\.hasManifest)
-    guard let snapshot = runs.last(where: { $0.run == run ?? $0.run }) else {
-      let hint = runs.isEmpty ? "" : "; the latest are " + runs.suffix(10).map(\.run).joined(separator: ", ")
+    guard let snapshot = runs.last(where: { $0.run.id == run ?? $0.run.id }) else {
+      let hint = runs.isEmpty ? "" : "; the latest are " + runs.suffix(10).map(\.run.id).joined(separator: ", ")
       throw APIError(
         .notFound, "\(restic.repository) has no backup\(run.map { " \"\($0.prefix(80))\"" } ?? " of this node")\(hint)"
       )
     }
-    manifest = try Manifest(
-      await restic.run(["dump", "--no-lock", snapshot.id, "\(snapshot.path)/\(Manifest.fileName)"]).last ?? .null)
+    let manifestPath = "\(snapshot.stagingPath)/\(Manifest.fileName)"
+    manifest = try Manifest(await restic.run(["dump", "--no-lock", "--", snapshot.id, manifestPath]).last ?? .null)
     self.snapshot = snapshot
     self.restic = restic
     self.folder = folder
@@ -38,10 +41,15 @@ public struct Download: Sendable {
     path.map { #"\*?["#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
   }
 
-  /// Leaves out the data of a resource. After the restore, the resource waits for its data.
-  public mutating func omit(uid: String) throws {
-    guard let files = manifest.resources.first(where: { $0.resource.metadata.uid == uid })?.files.values else {
-      throw APIError.invalid("--without", "is \"\(uid.prefix(80))\"", accepted: "the uid of a resource with data")
+  /// Leaves out a host path, or the data of the resource with a uid. After the restore, that resource waits for its data.
+  public mutating func omit(_ name: String) throws {
+    if let index = manifest.hostPaths.firstIndex(where: { $0.path == name || $0.aliases.contains(name) }) {
+      excluded += changeFiles(of: manifest.hostPaths.remove(at: index))
+      return
+    }
+    guard let files = manifest.resources.first(where: { $0.resource.metadata.uid == name })?.files.values else {
+      let accepted = ["the uid of a resource with data"] + manifest.hostPaths.map(\.path)
+      throw APIError.invalid("--without", "is \"\(name.prefix(80))\"", accepted: accepted.joined(separator: ", "))
     }
     excluded += manifest.folders.filter { files.contains($0.path) }.flatMap(ownPaths)
     manifest.folders.removeAll { files.contains($0.path) }
@@ -56,44 +64,106 @@ public struct Download: Sendable {
 
   /// Returns the paths in the repository that belong to this folder alone: its source and the files of its ``Changes``.
   private func ownPaths(of folder: Manifest.Folder) -> [String] {
-    [folder.source] + (folder.changes.map { [$0 + ".tar", $0 + ".list"] } ?? []).map { "\(snapshot.path)/\($0)" }
+    [folder.source] + changeFiles(of: folder)
   }
 
-  /// Downloads folders and reports the progress.
-  ///
-  /// - Parameter folders: The folders to download, or `nil` for everything.
-  public func fetch(_ folders: [Manifest.Folder]?, _ report: @escaping Restic.ProgressHandler) async throws {
-    let paths = (folders ?? []).flatMap { ownPaths(of: $0) + $0.shared.map { "\(snapshot.path)/\($0)" } }
-    let selection =
-      Set(paths).map { "--include=" + Self.pattern($0) } + excluded.map { "--exclude=" + Self.pattern($0) }
+  private func changeFiles(of folder: Manifest.Folder) -> [String] {
+    (folder.changes.map { [$0 + ".tar", $0 + ".list"] } ?? []).map { "\(snapshot.stagingPath)/\($0)" }
+  }
+
+  private func sharedFiles(of folder: Manifest.Folder) -> [String] {
+    folder.shared.map { "\(snapshot.stagingPath)/\($0)" }
+  }
+
+  /// Downloads the whole state folder, but no host paths.
+  public func fetchState(_ report: @escaping Restic.ProgressHandler) async throws {
+    let paths = excluded + manifest.hostPaths.flatMap(changeFiles)
+    try await fetch(base: manifest.snapshots.first, selecting: paths.map { "--exclude=" + Self.pattern($0) }, report)
+  }
+
+  /// Downloads some folders of the state.
+  public func fetch(_ folders: [Manifest.Folder], _ report: @escaping Restic.ProgressHandler) async throws {
+    let paths = folders.flatMap { ownPaths(of: $0) + sharedFiles(of: $0) }
+    try await fetch(base: manifest.snapshots.first, selecting: Self.inclusions(of: paths), report)
+  }
+
+  /// Downloads what is needed for one path at or below a host path.
+  func fetch(_ path: String, in hostPath: Manifest.Folder, _ report: @escaping Restic.ProgressHandler) async throws {
+    let paths = [path] + changeFiles(of: hostPath) + sharedFiles(of: hostPath)
+    try await fetch(base: manifest.hostSnapshot, selecting: Self.inclusions(of: paths), report)
+  }
+
+  private static func inclusions(of paths: [String]) -> [String] { Set(paths).map { "--include=" + pattern($0) } }
+
+  /// Runs `restic restore` for a base snapshot and for those with the staged files, and reports the progress.
+  private func fetch(base: String?, selecting options: [String], _ report: @escaping Restic.ProgressHandler)
+    async throws
+  {
     try Files.makeDirectories(folder, mode: 0o700)
     let free = DiskSpace(at: folder)?.freeBytes ?? 0
     // restic 0.14 reports no progress for a restore, so it is estimated from the free space.
     let reporting = Task {
       repeat {
         let usedBytes = max(0, free - (DiskSpace(at: folder)?.freeBytes ?? 0))
-        report("downloading backup \(snapshot.run): about \(usedBytes >> 20) MiB so far")
+        report("downloading backup \(snapshot.run.id): about \(usedBytes >> 20) MiB so far")
       } while (try? await Task.sleep(for: .seconds(5))) != nil
     }
     defer { reporting.cancel() }
-    for id in manifest.snapshots + [snapshot.id] {
-      try await restic.run(
-        ["restore", "--no-lock", id, "--target=" + folder] + selection)
+    // Each snapshot gets an empty folder, so that none can write through a symbolic link of another.
+    try Files.makeDirectories(baseRoot, mode: 0o700)
+    if let base { try await restic.run(["restore", "--no-lock", base, "--target=" + baseRoot] + options) }
+    for (index, id) in (manifest.snapshots.dropFirst() + [snapshot.id]).enumerated() {
+      let target = "\(folder)/snapshot-\(index)"
+      try Files.makeDirectories(target, mode: 0o700)
+      try await restic.run(["restore", "--no-lock", id, "--target=" + target] + options)
+      try collectStagedFiles(from: target)
+    }
+  }
+
+  /// Moves the files of a downloaded snapshot into ``staging``.
+  private func collectStagedFiles(from root: String) throws {
+    try Files.makeDirectories(staging, mode: 0o700)
+    guard try Self.hasFolder(snapshot.stagingPath, below: root) else { return }
+    for name in try Files.names(in: root + snapshot.stagingPath) {
+      let path = "\(root)\(snapshot.stagingPath)/\(name)"
+      var status = stat()
+      guard lstat(path, &status) == 0, [S_IFREG, S_IFDIR].contains(status.st_mode & S_IFMT) else {
+        throw APIError(.internal, "the backup is damaged: \(name) is neither a file nor a folder")
+      }
+      try Files.rename(path, to: "\(staging)/\(name)")
+    }
+  }
+
+  /// Returns whether a folder was downloaded. It throws if the way to it has a symbolic link.
+  private static func hasFolder(_ path: String, below root: String) throws -> Bool {
+    guard path.hasPrefix("/"), let folder = TreePath(path) else {
+      throw APIError(.internal, "the backup is damaged: it has a path that is not valid")
+    }
+    do throws(SystemError) {
+      _ = try FileTree(root).open(folder)
+      return true
+    } catch {
+      guard error.errno == ENOENT else { throw error }
+      return false
     }
   }
 
   /// Creates `target` with the contents that the folder had, from the base snapshot and its ``Changes``. It blocks.
-  public func assemble(_ part: Manifest.Folder, at target: String) throws {
-    let base = folder + part.source
+  ///
+  /// - Parameter wanted: The only part of the folder that was downloaded. Other files may be missing from `target`.
+  public func assemble(_ part: Manifest.Folder, at target: String, only wanted: TreePath = .top) throws {
+    let base = baseRoot + part.source
+    let hasBase = try Self.hasFolder(part.source, below: baseRoot)
     guard let name = part.changes else { return try Files.rename(base, to: target) }
     try unpack("\(staging)/\(name).tar", into: target)
     let tree = try FileTree(target)
-    let unchanged = Files.exists(base) ? try FileTree(base) : nil
+    let unchanged = hasBase ? try FileTree(base) : nil
     try Self.forEachRecord(in: "\(staging)/\(name).list") { record in
       let sharedArchive = String(decoding: record.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
       guard let path = TreePath(Array(record.dropFirst(sharedArchive.utf8.count))) else {
         throw APIError(.internal, "\(name).list is damaged")
       }
+      guard path.isWithin(wanted) else { return }
       let parent = try tree.open(path.parent)
       var status = stat()
       fstat(parent.raw, &status)
@@ -109,7 +179,7 @@ public struct Download: Sendable {
       guard result == 0 else { throw SystemError("restore", "\(part.path)/\(path)", errno: errno) }
       futimens(parent.raw, [status.st_atim, status.st_mtim])
     }
-    try Files.removeTree(base)
+    if hasBase { try Files.removeTree(base) }
   }
 
   /// Unpacks an archive into `target`, then removes the archive.
@@ -123,8 +193,13 @@ public struct Download: Sendable {
       let count = read(file, buffer.baseAddress, buffer.count)
       return count <= 0 ? nil : UnsafeRawBufferPointer(rebasing: buffer[..<count])
     }
-    try Extraction(into: target, isExact: true, overlayMarks: ["opaque", "redirect", "metacopy"]).unpack(reader)
+    try Self.unpack(reader, into: target)
     unlink(archive)
+  }
+
+  /// Unpacks an archive of a backup's files, with their owners, modes and attributes. It blocks.
+  public static func unpack(_ archive: TarReader, into target: String) throws {
+    try Extraction(into: target, isExact: true, overlayMarks: ["opaque", "redirect", "metacopy"]).unpack(archive)
   }
 
   /// Calls `body` with each record of a file whose records end with a zero byte.
@@ -143,7 +218,7 @@ public struct Download: Sendable {
 
 extension Files {
   /// Renames a file or folder, first creating the folders above `target`.
-  static func rename(_ source: String, to target: String) throws {
+  public static func rename(_ source: String, to target: String) throws {
     try makeDirectories(String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)]), mode: 0o700)
     guard Glibc.rename(source, target) == 0 else { throw SystemError("rename", source, errno: errno) }
   }

@@ -1,7 +1,8 @@
+import Archive
 import JSON
 import Model
 
-/// The contents of one backup of a node (docs/internals/backups.md). Paths are relative to the state folder.
+/// The contents of one backup of a node (docs/internals/backups.md). Relative paths start at the state folder.
 public struct Manifest: Sendable {
   public static let fileName = "manifest.json"
 
@@ -14,6 +15,13 @@ public struct Manifest: Sendable {
     public var changes: String?
     /// The archives of shared files that the changes refer to.
     public var shared: [String] = []
+    /// Descriptions of the paths in the folder that could not be saved.
+    public var unsaved: [String] = []
+    /// For a host path, the other paths under which workloads reach it through symbolic links.
+    public var aliases: [String] = []
+
+    /// Whether this is a single file of the host. Its source is then the folder that contains it.
+    public var isHostFile: Bool { path.hasPrefix("/") && path != source }
 
     public init(path: String, source: String) {
       self.path = path
@@ -25,6 +33,10 @@ public struct Manifest: Sendable {
   public var snapshots: [String] = []
   /// The folders in the backup. Inner folders come before those that contain them.
   public var folders: [Folder] = []
+  /// The directories and files outside the state folder, by their absolute paths. None lies in another.
+  public var hostPaths: [Folder] = []
+  /// The id of the base snapshot of the host paths, if there are any.
+  public var hostSnapshot: String?
   /// Folders that could not be copied.
   public var omitted: [String] = []
   /// The resources, each with the paths of its folders by name.
@@ -54,11 +66,36 @@ public struct Manifest: Sendable {
     // These two are only shown to the user, so a restore can do without them.
     problems = json["problems"]?.strings ?? []
     warnings = json["warnings"]?.strings ?? []
+    // Backups of version 0.2.0 have no host paths.
+    hostPaths = try json["hostPaths"].items.map(Folder.init)
+    hostSnapshot = json["hostSnapshot"]?.stringValue
+    try requireContainedPaths()
+  }
+
+  /// Throws if a name could lead a restore out of its own folders. A control plane also reads the backups that workers
+  /// have written, and must not trust them that far.
+  private func requireContainedPaths() throws {
+    let allFolders = folders + hostPaths
+    let paths = allFolders.flatMap { [$0.path, $0.source] } + omitted
+    let fileNames = allFolders.flatMap { $0.shared + [$0.changes].compactMap(\.self) }
+    let hasValidNames =
+      (snapshots + [hostSnapshot].compactMap(\.self)).allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isHexDigit) }
+      && paths.allSatisfy { TreePath($0) != nil } && fileNames.allSatisfy { TreePath($0)?.depth == 1 }
+      && resources.allSatisfy { Self.areSeparatePaths(Array($0.files.keys)) }
+    guard hasValidNames else { throw Self.damaged("it has a name that is not valid") }
+  }
+
+  /// Returns whether all names are valid paths, and none lies in another.
+  private static func areSeparatePaths(_ names: [String]) -> Bool {
+    let paths = Set(names.compactMap { TreePath($0) })
+    return paths.count == names.count
+      && paths.allSatisfy { !$0.isTop && paths.isDisjoint(with: $0.parent.lineage) }
   }
 
   public var json: JSON {
     [
       "format": 1, "snapshots": JSON(texts: snapshots), "folders": .array(folders.map(\.json)),
+      "hostPaths": .array(hostPaths.map(\.json)), "hostSnapshot": hostSnapshot.map(JSON.string) ?? .null,
       "omitted": JSON(texts: omitted),
       "resources": .array(resources.map { ["resource": $0.resource.json, "files": JSON(texts: $0.files)] }),
       "problems": JSON(texts: problems), "warnings": JSON(texts: warnings),
@@ -78,62 +115,19 @@ extension Manifest.Folder {
     self.init(path: path, source: source)
     self.changes = changes.stringValue
     self.shared = shared
+    unsaved = json["unsaved"]?.strings ?? []
+    aliases = json["aliases"]?.strings ?? []
   }
 
   fileprivate var json: JSON {
     [
       "path": .string(path), "source": .string(source), "changes": changes.map(JSON.string) ?? .null,
-      "shared": JSON(texts: shared),
+      "shared": JSON(texts: shared), "unsaved": JSON(texts: unsaved), "aliases": JSON(texts: aliases),
     ]
   }
 }
 
-/// One of restic's snapshots that Aether has made.
-public struct Snapshot: Sendable {
-  /// What a snapshot contributes to a backup.
-  public enum Role: String, Sendable {
-    case base, changes
-    /// A snapshot with one of these two roles holds the manifest, and is written last.
-    case complete, incomplete
-  }
-
-  public let id: String
-  public let host: String
-  /// The uid of the Backup resource.
-  public let plan: String
-  /// The start of the run in UTC, as in `20270131-020000`.
-  public let run: String
-  public let role: Role
-  /// The first path that the snapshot holds. For a snapshot with a manifest, it is the folder of that file.
-  let path: String
-
-  public var hasManifest: Bool { role == .complete || role == .incomplete }
-
-  /// Returns the value of restic's `--tag` option for a new snapshot.
-  public static func tags(plan: String, run: String, _ role: Role) -> String {
-    "aether,plan=\(plan),run=\(run),role=\(role.rawValue)"
-  }
-
-  /// Decodes an entry of `restic snapshots`. Returns `nil` if it lacks Aether's tags.
-  public init?(_ json: JSON) {
-    func tag(_ name: String) -> String? {
-      json["tags"].words.first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
-    }
-    guard let plan = tag("plan"), let run = tag("run"), let role = tag("role").flatMap(Role.init) else { return nil }
-    self.plan = plan
-    self.run = run
-    self.role = role
-    id = json["id"].text
-    host = json["hostname"].text
-    path = json["paths"].words.first ?? ""
-  }
-}
-
-extension Restic {
-  /// Returns Aether's snapshots in the repository, oldest first.
-  public func snapshots() async throws -> [Snapshot] {
-    try await run(["snapshots", "--json", "--no-lock", "--tag=aether"]).last.items.compactMap(Snapshot.init).sorted {
-      $0.run < $1.run
-    }
-  }
+extension TreePath {
+  /// Reads a path. Returns `nil` if it has the part `..`.
+  public init?(_ text: String) { self.init(Array(text.utf8)) }
 }

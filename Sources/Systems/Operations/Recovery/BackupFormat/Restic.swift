@@ -1,4 +1,6 @@
+import Async
 import Bytes
+import CLinux
 import Crypto
 import Dialer
 import Glibc
@@ -6,7 +8,6 @@ import JSON
 import Linux
 import Model
 import Node
-import Synchronization
 import System
 
 /// Runs restic 0.14 or later on one repository.
@@ -21,6 +22,15 @@ public struct Restic: Sendable {
   public var options: [String]
   /// The folder of restic's cache, or `nil` to use none.
   public var cache: String?
+  /// How long a command waits while another process has locked the repository, or `nil` to wait until it is cancelled.
+  public var lockTimeout: Duration?
+  /// Receives the reasons for which a command is delayed, each as a line that begins with ``warningPrefix``.
+  public var onWarning: ProgressHandler = { _ in }
+
+  /// The start of a line of progress that tells of a difficulty.
+  public static let warningPrefix = "warning: "
+  /// restic repeats a reason for every file that it retries, so at most one is reported in this time.
+  private static let warningInterval = Duration.seconds(10)
 
   public init(repository: String, environment: [String: String], options: [String]) {
     self.repository = repository
@@ -39,9 +49,18 @@ public struct Restic: Sendable {
     ["repository": .string(repository), "environment": JSON(texts: environment), "options": JSON(texts: options)]
   }
 
-  /// The environment variables that a secret may set.
+  /// The environment variables that a secret may set: the password, and the logins of all kinds of storage.
   public static let variables = [
-    "RESTIC_PASSWORD", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_DEFAULT_REGION",
+    "RESTIC_PASSWORD", "RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD",
+    "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_DEFAULT_REGION",
+    "AZURE_ACCOUNT_NAME", "AZURE_ACCOUNT_KEY", "AZURE_ACCOUNT_SAS", "AZURE_ENDPOINT_SUFFIX", "AZURE_TENANT_ID",
+    "AZURE_CLIENT_ID", "AZURE_CLIENT_SECRET",
+    "B2_ACCOUNT_ID", "B2_ACCOUNT_KEY",
+    "GOOGLE_PROJECT_ID", "GOOGLE_ACCESS_TOKEN", "GOOGLE_APPLICATION_CREDENTIALS",
+    "OS_AUTH_URL", "OS_REGION_NAME", "OS_USERNAME", "OS_USER_ID", "OS_PASSWORD", "OS_TENANT_ID", "OS_TENANT_NAME",
+    "OS_USER_DOMAIN_NAME", "OS_USER_DOMAIN_ID", "OS_PROJECT_NAME", "OS_PROJECT_DOMAIN_NAME", "OS_PROJECT_DOMAIN_ID",
+    "OS_TRUST_ID", "OS_APPLICATION_CREDENTIAL_ID", "OS_APPLICATION_CREDENTIAL_NAME", "OS_APPLICATION_CREDENTIAL_SECRET",
+    "OS_STORAGE_URL", "OS_AUTH_TOKEN", "ST_AUTH", "ST_USER", "ST_KEY", "SWIFT_DEFAULT_CONTAINER_POLICY",
   ]
 
   /// Returns a password as restic reads it from a file: without a byte order mark, and without white space around it.
@@ -54,13 +73,15 @@ public struct Restic: Sendable {
     return String(text)
   }
 
-  public static func isRemote(_ repository: String) -> Bool { ["s3:", "sftp:"].contains(where: repository.hasPrefix) }
+  private var location: RepositoryLocation? { RepositoryLocation(repository) }
+  /// The folder of the repository, if it is on this host.
+  public var localFolder: String? { location?.localFolder }
 
   /// Returns a client for a worker's own repository, with a password from which the worker cannot derive that of the
   /// control plane.
   public func forWorker(_ name: String) -> Restic {
     var worker = self
-    worker.repository += "/nodes/" + name
+    worker.repository = location?.ofWorker(name) ?? "\(repository)/nodes/\(name)"
     worker.environment["RESTIC_PASSWORD"] = Hex.encode(
       hmacSHA256(name.utf8, key: Secret(Array(environment["RESTIC_PASSWORD", default: ""].utf8))))
     return worker
@@ -86,16 +107,19 @@ public struct Restic: Sendable {
   private func outboundVariables() async throws(APIError) -> [String: String] {
     var variables: [String: String] = [:]
     variables["SSL_CERT_FILE"] = Dialer.shared.authorities
-    guard repository.hasPrefix("s3:") else { return variables }
-    let endpoint = String(repository.dropFirst("s3:".count))
+    guard let endpoint = location?.endpoint(environment) else { return variables }
+    // A rehearsal may read its repository.
+    var dialer = Dialer.shared
+    dialer.isOffline = false
     do {
-      let proxy = try await Dialer.shared.proxyURL(for: endpoint.contains("://") ? endpoint : "https://" + endpoint)
+      let proxy = try await dialer.proxyURL(for: endpoint)
       for name in ["HTTP_PROXY", "HTTPS_PROXY"] { variables[name] = proxy }
     } catch { throw APIError(.failedPrecondition, error.description) }
     return variables
   }
 
-  /// Runs a restic command. Cancelling the task interrupts restic, which then removes its lock.
+  /// Runs a restic command, and repeats it while the repository is locked. Cancelling the task interrupts restic, which
+  /// then removes its own lock.
   ///
   /// - Parameter accepted: An exit status that counts as success if restic has named the files that it skipped.
   /// - Returns: The lines of JSON that restic has printed, except for those about its progress.
@@ -103,74 +127,92 @@ public struct Restic: Sendable {
   public func run(
     _ arguments: [String], accepting accepted: Int32 = 0, progress: @escaping @Sendable (JSON) -> Void = { _ in }
   ) async throws -> [JSON] {
+    let start = ContinuousClock.now
+    var backoff = Backoff(first: .seconds(1), last: .seconds(10))
+    while true {
+      do {
+        return try await runOnce(arguments, accepting: accepted, progress: progress)
+      } catch let error as APIError where error.cause == .locked {
+        if let lockTimeout, .now - start >= lockTimeout { throw error }
+        onWarning(Self.warningPrefix + "waiting, since the " + Self.lockHolder(in: error.message))
+        try await Task.sleep(for: backoff.next())
+        // This removes only the locks whose process has ended, or that have not been renewed for half an hour.
+        try await runOnce(["unlock"])
+      }
+    }
+  }
+
+  /// Returns the part of restic's error that says who has locked the repository.
+  public static func lockHolder(in message: String) -> String {
+    let start = message.firstRange(of: "repository is already locked")?.lowerBound ?? message.startIndex
+    let end = message[start...].firstRange(of: " lock was created")?.lowerBound ?? message.endIndex
+    return String(message[start..<end])
+  }
+
+  @discardableResult
+  private func runOnce(
+    _ arguments: [String], accepting accepted: Int32 = 0, progress: @escaping @Sendable (JSON) -> Void = { _ in }
+  ) async throws -> [JSON] {
     guard let program = ChildProgram.path("restic") else {
       throw APIError(.failedPrecondition, "restic is not installed: apt install restic")
     }
-    let command =
-      [
-        "setpriv", "--pdeathsig", "INT", program, "--repo=" + repository,
-        cache.map { "--cache-dir=" + $0 } ?? "--no-cache",
-      ]
-      + options.map { "--option=" + $0 } + arguments
     let home = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
-    let outbound = try await outboundVariables()
-    let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"]
-      .merging(outbound) { $1 }.merging(environment) { $1 }
-    return try await Cancellation.onThread { cancellation in
+    var variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"]
+    variables.merge(try await outboundVariables()) { $1 }
+    variables.merge(environment) { $1 }
+    // Everybody can read the arguments of a process, so a location with a password goes into the environment.
+    variables["RESTIC_REPOSITORY"] = location?.withLogin(from: environment)
+    let repositoryOption = variables["RESTIC_REPOSITORY"] == nil ? ["--repo=" + repository] : []
+    let cacheOption = cache.map { "--cache-dir=" + $0 } ?? "--no-cache"
+    let command =
+      ["setpriv", "--pdeathsig", "INT", program, cacheOption] + repositoryOption + options.map { "--option=" + $0 }
+      + arguments
+    let keyFile = try Self.moveGoogleKeyToFile(in: &variables)
+    defer { if let keyFile { close(keyFile) } }
+    return try await Cancellation.onThread { [variables] cancellation in
       let child = try ChildProgram(command, environment: variables)
-      var lines: [JSON] = []
-      var errors: [String] = []
-      var interruptedAt: ContinuousClock.Instant?
-      let exit = child.finish { line, isError in
-        if let json = try? JSON.parse(line, limits: JSONLimits(depthMax: 128, sizeMax: 1 << 30)) {
-          if json["message_type"] == "status" { progress(json) } else { lines.append(json) }
-          if let message = json["message"]?.stringValue, isError { errors.append(message) }
-        } else if isError, !line.isEmpty {
-          errors = errors.suffix(5) + [String(decoding: line.prefix(400), as: UTF8.self)]
-        }
-      } onTick: {
-        guard cancellation.isRequested else { return }
-        if interruptedAt == nil { child.send(signal: SIGINT) }
-        interruptedAt = interruptedAt ?? .now
-        if let interruptedAt, .now - interruptedAt > .seconds(3) { child.send(signal: SIGKILL) }
-      }
+      let (output, exit) = watch(child, cancellation, progress: progress)
       try cancellation.check()
-      // Skipped files are accepted only if they are known by name.
-      let hasNamedSkippedFiles = lines.contains { $0["message_type"] == "error" }
-      guard exit == .code(0) || (exit == .code(accepted) && hasNamedSkippedFiles) else {
-        let text = errors.isEmpty ? "it was killed" : errors.joined(separator: " ")
-        // restic 0.14 has no separate exit statuses for these causes.
-        var cause: APIError.Cause?
-        if text.contains("Is there a repository") {
-          cause = .neverCreated
-        } else if text.contains("no space left") {
-          cause = .diskFull
-        }
-        throw APIError(.unavailable, "restic \(arguments[0]): \(text)", cause: cause)
-      }
-      return lines
+      if let failure = output.failure(of: arguments[0], exit: exit, accepting: accepted) { throw failure }
+      return output.documents
     }
   }
-}
 
-/// Tells blocking work that its task has been cancelled.
-public final class Cancellation: Sendable {
-  private let flag = Atomic(false)
-
-  public var isRequested: Bool { flag.load(ordering: .relaxed) }
-  public func check() throws { if isRequested { throw CancellationError() } }
-
-  /// Runs `work` on a thread of its own, with a flag that is set when the calling task is cancelled.
-  public static func onThread<Value: Sendable>(_ work: @escaping @Sendable (Cancellation) throws -> Value) async throws
-    -> Value
-  {
-    try Task.checkCancellation()
-    let cancellation = Cancellation()
-    return try await withTaskCancellationHandler {
-      try await Thread.attempt(name: "backup") { try work(cancellation) }
-    } onCancel: {
-      cancellation.flag.store(true, ordering: .relaxed)
+  /// Reads restic's output until it exits, and interrupts it once the work is cancelled. It blocks.
+  private func watch(_ child: ChildProgram, _ cancellation: Cancellation, progress: (JSON) -> Void) -> (
+    ResticOutput, Pidfd.Exit?
+  ) {
+    var output = ResticOutput()
+    var nextWarningAt = ContinuousClock.now
+    var interruptedAt: ContinuousClock.Instant?
+    let exit = child.finish { line, isError in
+      switch output.take(line, isError: isError) {
+      case .progress(let status): progress(status)
+      case .retry(let reason) where .now >= nextWarningAt:
+        nextWarningAt = .now + Self.warningInterval
+        onWarning(Self.warningPrefix + "restic is retrying: " + reason)
+      default: break
+      }
+    } onTick: {
+      guard cancellation.isRequested else { return }
+      if interruptedAt == nil { child.send(signal: SIGINT) }
+      interruptedAt = interruptedAt ?? .now
+      if let interruptedAt, .now - interruptedAt > .seconds(3) { child.send(signal: SIGKILL) }
     }
+    return (output, exit)
+  }
+
+  /// Google's library expects the path of a key file, but a secret holds the key itself. This puts such a key into a
+  /// file in memory.
+  ///
+  /// - Returns: The descriptor of that file, which must stay open while restic runs.
+  private static func moveGoogleKeyToFile(in variables: inout [String: String]) throws -> Int32? {
+    let name = "GOOGLE_APPLICATION_CREDENTIALS"
+    guard let key = variables[name], key.hasPrefix("{") else { return nil }
+    let file = clinux_sealed_memory("key", key, key.utf8.count)
+    guard file >= 0 else { throw SystemError("create", name, errno: -file) }
+    variables[name] = "/proc/\(getpid())/fd/\(file)"
+    return file
   }
 }
 

@@ -18,6 +18,12 @@ public struct StateRestore: Sendable {
   /// A file that exists while the state is being replaced, so that an interrupted restore is detected.
   private var unfinishedMarker: String { state + "/restore-unfinished" }
 
+  /// The name of a file that marks the state folder as a copy for a rehearsal.
+  private static let rehearsalMarker = "rehearsal"
+
+  /// Returns whether the folder `state` was restored for a rehearsal.
+  public static func isRehearsal(in state: String) -> Bool { Files.exists("\(state)/\(rehearsalMarker)") }
+
   /// Returns whether an entry of the state folder holds no data, and so is neither backed up nor replaced.
   public static func isTransient(_ name: String) -> Bool {
     ["run", "restoring", "restore-unfinished", "lost+found", "aetherd.yaml", DiskReserve.fileName].contains(name)
@@ -46,8 +52,10 @@ public struct StateRestore: Sendable {
   /// Assembles the new state in ``work``. It blocks.
   ///
   /// - Returns: The number of resources.
-  public func prepare(_ download: Download) throws -> Int {
+  public func prepare(_ download: Download, isRehearsal: Bool) throws -> Int {
     try Files.rename(download.staging + "/files", to: assembled)
+    try RestoredRun(download).write(in: assembled)
+    if isRehearsal { try Files.replace("\(assembled)/\(Self.rehearsalMarker)", with: [], durable: true) }
     let folders = download.manifest.folders.enumerated().map { (folder: $1, temporaryPath: "\(work)/\($0)") }
     for (folder, temporaryPath) in folders { try download.assemble(folder, at: temporaryPath) }
     for (folder, temporaryPath) in folders.reversed() {

@@ -4,50 +4,36 @@ import Gateway
 import HTTPServer
 import JSON
 import Model
-import Secrets
+import System
 
-/// The remote calls that reach ``NodeBackups`` on any node.
+/// The remote calls that reach ``NodeBackups`` and ``NodeRestores`` on any node.
 struct BackupCalls: Sendable {
   let backUp: NodeCall
   let list: NodeCall
   let verify: NodeCall
+  let find: NodeCall
   let fetch: NodeCall
-  private let secrets: (any SecretSource)?
+  let transfer: RestoreTransfer
 
   init(_ context: ServiceContext) {
-    let local = NodeBackups(context)
-    backUp = NodeCall("backup") { try await local.backUp(BackUpRequest($0), $1) }
-    list = NodeCall("backup-list") { request, _ in try await local.list(RepositoryRequest(request)) }
-    verify = NodeCall("backup-verify") { try await local.verify(RepositoryRequest($0), $1) }
-    fetch = NodeCall("backup-fetch") { try await local.fetch(FetchRequest($0), $1) }
-    secrets = context.service((any SecretSource).self)
-  }
-
-  var routes: [Route] { [backUp, list, verify, fetch].map(\.route) }
-
-  /// Returns the request with which each node opens its repository. This node comes last.
-  func requests(for backup: Resource, _ gateway: Gateway) async throws -> [(node: String?, request: RepositoryRequest)]
-  {
-    let spec = try BackupSpec(backup.spec)
-    var environment: [String: String] = [:]
-    for (name, value) in try await secrets?.secret(spec.secret, owner: backup.metadata.owner) ?? [:] {
-      // Other variables, such as RESTIC_PASSWORD_COMMAND, would let whoever can change the secret run programs as root.
-      guard Restic.variables.contains(name) else {
-        throw APIError.invalid(
-          "secret " + spec.secret, "has the value \(name)", accepted: Restic.variables.joined(separator: ", "))
-      }
-      environment[name] = try Restic.trimmedSecret(value.exposed(), of: name)
+    let layout = StateLayout(context)
+    let locks = NamedLocks()
+    let backups = NodeBackups(layout: layout, locks: locks)
+    let restores = NodeRestores(layout, locks)
+    backUp = NodeCall("backup") { try await backups.backUp(BackUpRequest($0), $1).json }
+    verify = NodeCall("backup-verify") { request, report in
+      try await backups.verify(RepositoryRequest(request), report)
+      return true
     }
-    guard environment["RESTIC_PASSWORD"] != nil else {
-      throw APIError(.failedPrecondition, "secret \(spec.secret) has no value RESTIC_PASSWORD")
-    }
-    let restic = Restic(repository: spec.repository, environment: environment, options: spec.options)
-    return try await gateway.daemons().map { node, isWorker in
-      let nodeRestic = isWorker ? restic.forWorker(node ?? "") : restic
-      return (
-        node,
-        RepositoryRequest(restic: nodeRestic, spec: spec.json.with(["hooks": .none]), plan: backup.metadata.uid)
-      )
+    list = NodeCall("backup-list") { try await restores.list(RepositoryRequest($0), $1) }
+    find = NodeCall("backup-find") { .bool(try await restores.has(FetchRequest($0), $1)) }
+    fetch = NodeCall("backup-fetch") { try await restores.fetch(FetchRequest($0), $1) }
+    transfer = RestoreTransfer(restores: restores, workFolder: layout.workFolder)
+    // A daemon that was killed has left its temporary files beside restic's cache.
+    for name in (try? Files.names(in: layout.workFolder)) ?? [] where name != "cache" {
+      try? Files.removeTree("\(layout.workFolder)/\(name)")
     }
   }
+
+  var routes: [Route] { [backUp, list, verify, find, fetch].map(\.route) + [transfer.route] }
 }

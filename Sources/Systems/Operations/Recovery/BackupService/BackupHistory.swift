@@ -17,21 +17,32 @@ struct BackupHistory: Sendable {
     /// The errors of the run. The list is empty if the run succeeded.
     var problems: [String] = []
     var warnings: [String] = []
+    /// The data that is neither in the backup nor excluded from it.
+    var leftOut: [String] = []
+    var isCancelled = false
 
     /// The start time as an identifier, such as `20270131-020000`.
-    var id: String {
-      String(startedAt.description.prefix(19).filter { $0 != "-" && $0 != ":" }.replacing("T", with: "-"))
-    }
+    var id: String { Snapshot.Run.id(startingAt: startedAt) }
 
     var status: V1.BackupRun {
-      .init(
+      var status = V1.BackupRun(
         id: id, startedAt: startedAt, finishedAt: finishedAt, addedBytes: addedBytes,
         pauseMilliseconds: pauseMilliseconds,
         problems: problems.prefix(20).map { String($0.prefix(2000)) },
         warnings: warnings.prefix(20).map { String($0.prefix(2000)) })
+      if !leftOut.isEmpty { status.leftOut = leftOut.prefix(200).map { String($0.prefix(500)) } }
+      if isCancelled { status.cancelled = true }
+      return status
     }
 
     var json: JSON { status.json }
+  }
+
+  /// A run that is in progress.
+  struct Activity: Sendable {
+    var startedAt: Timestamp
+    /// What the run is doing.
+    var text: String
   }
 
   private static let retryDelay = Duration.seconds(3600)
@@ -51,7 +62,8 @@ struct BackupHistory: Sendable {
     lastRun = status.lastRun.map {
       Run(
         startedAt: $0.startedAt, finishedAt: $0.finishedAt, addedBytes: $0.addedBytes,
-        pauseMilliseconds: $0.pauseMilliseconds, problems: $0.problems, warnings: $0.warnings)
+        pauseMilliseconds: $0.pauseMilliseconds, problems: $0.problems, warnings: $0.warnings, leftOut: $0.leftOut,
+        isCancelled: $0.cancelled == true)
     }
   }
 
@@ -67,14 +79,16 @@ struct BackupHistory: Sendable {
     let last = lastRun?.finishedAt ?? backup.metadata.createdAt
     guard let next = spec.schedule?.next(after: last) else { return nil }
     if last > now + .seconds(60) { return now }
-    return lastRun?.problems.isEmpty == false ? min(next, last + Self.retryDelay) : next
+    let isRetried = lastRun.map { !$0.problems.isEmpty && !$0.isCancelled } ?? false
+    return isRetried ? min(next, last + Self.retryDelay) : next
   }
 
   /// Updates the conditions, and returns the status of the backup.
   ///
-  /// - Parameter activity: What the current run is doing, or `nil` if no run is in progress.
-  mutating func status(_ spec: BackupSpec, of backup: Resource, activity: String?, at now: Timestamp) -> JSON {
-    var failure = lastRun?.problems.first.map { (reason: "Failed", message: String($0.prefix(2000))) }
+  /// - Parameter activity: The run that is in progress, if any.
+  mutating func status(_ spec: BackupSpec, of backup: Resource, activity: Activity?, at now: Timestamp) -> JSON {
+    let failureReason = lastRun?.isCancelled == true ? "Cancelled" : "Failed"
+    var failure = lastRun?.problems.first.map { (reason: failureReason, message: String($0.prefix(2000))) }
     let lastEnd = lastRun?.finishedAt ?? backup.metadata.createdAt
     if failure == nil, let due = spec.schedule?.next(after: lastEnd), now > due + spec.lateAfter {
       failure = ("Late", "the backup that was due at \(due) is late")
@@ -89,9 +103,33 @@ struct BackupHistory: Sendable {
     let idlePhase = failure == nil ? "Ready" : "Degraded"
     return V1.Backup.Status(
       phase: activity == nil ? idlePhase : "Running",
-      observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready", message: activity ?? message,
+      observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready", message: activity?.text ?? message,
       conditions: conditions, lastRun: lastRun?.status, lastSuccessAt: lastSuccessAt,
-      nextRunAt: activity == nil ? nextRun(spec, of: backup, at: now) : nil, repositories: repositories.sorted()
+      nextRunAt: activity == nil ? nextRun(spec, of: backup, at: now) : nil, runningSince: activity?.startedAt,
+      repositories: repositories.sorted()
     ).json
+  }
+
+  /// Returns the status of a backup during a rehearsal, in which nothing is due.
+  func rehearsalStatus(of backup: Resource) -> JSON {
+    V1.Backup.Status(
+      phase: "Ready", observedGeneration: backup.metadata.generation, reason: "Rehearsal",
+      message: "this host is rehearsing a restore, and makes no backups", conditions: conditions,
+      lastRun: lastRun?.status, lastSuccessAt: lastSuccessAt, repositories: repositories.sorted()
+    ).json
+  }
+
+  /// Returns the entry of ``repositories`` for a node's backups in a repository.
+  static func entry(for repository: String, of node: String?) -> String { Self.prefix(of: node) + repository }
+
+  /// Returns the text that introduces a message about a node. It is empty outside a cluster.
+  static func prefix(of node: String?) -> String { node.map { "node \($0): " } ?? "" }
+
+  /// Returns the nodes that have ever written to a repository.
+  func nodes(of repository: String) -> [String] {
+    repositories.sorted().compactMap { entry in
+      let node = String(entry.dropFirst("node ".count).prefix { $0 != ":" })
+      return entry == Self.entry(for: repository, of: node) ? node : nil
+    }
   }
 }

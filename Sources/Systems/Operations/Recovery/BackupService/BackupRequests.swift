@@ -2,15 +2,19 @@ import BackupFormat
 import JSON
 import Model
 
-/// The part of every request to ``NodeBackups`` that says which repository to open, and for which Backup.
+/// The part of every request to a node that says which repository to open, and for which Backup.
 struct RepositoryRequest: Sendable {
   let restic: Restic
   /// The spec of the Backup, without its hooks.
   let spec: JSON
   /// The uid of the Backup.
   let plan: String
+  /// The node whose backups are meant, if that is not the one that gets the request.
+  var node: String?
 
-  var json: JSON { ["restic": restic.json, "spec": spec, "plan": .string(plan)] }
+  var json: JSON {
+    JSON.object(["restic": restic.json, "spec": spec, "plan": .string(plan)]).with(["node": node.map(JSON.string)])
+  }
 }
 
 extension RepositoryRequest {
@@ -18,7 +22,7 @@ extension RepositoryRequest {
     guard let restic = json["restic"].flatMap(Restic.init), let spec = json["spec"],
       let plan = json["plan"]?.stringValue
     else { throw APIError(.invalid, "the request lacks its repository or its backup") }
-    self.init(restic: restic, spec: spec, plan: plan)
+    self.init(restic: restic, spec: spec, plan: plan, node: json["node"]?.stringValue)
   }
 }
 
@@ -30,9 +34,14 @@ struct BackUpRequest: Sendable {
   let creates: Bool
   /// The problems that the run has had so far. No old backup is pruned if there are any.
   let problems: [String]
+  /// The paths of the node that its workloads write to.
+  let hostPaths: [WrittenHostPath]
 
   var json: JSON {
-    repository.json.with(["run": .string(run), "creates": .bool(creates), "problems": JSON(texts: problems)])
+    repository.json.with([
+      "run": .string(run), "creates": .bool(creates), "problems": JSON(texts: problems),
+      "hostPaths": .array(hostPaths.map(\.json)),
+    ])
   }
 }
 
@@ -42,33 +51,93 @@ extension BackUpRequest {
       let problems = json["problems"]?.arrayValue
     else { throw APIError(.invalid, "the request for a backup is incomplete") }
     self.init(
-      repository: try RepositoryRequest(json), run: run, creates: creates, problems: problems.compactMap(\.stringValue))
+      repository: try RepositoryRequest(json), run: run, creates: creates, problems: problems.compactMap(\.stringValue),
+      hostPaths: try json["hostPaths"].items.map(WrittenHostPath.init))
   }
 }
 
-/// A request to a node to download a copy of one resource.
+/// A node's answer to a ``BackUpRequest``.
+struct BackUpResult: Sendable {
+  var problems: [String] = []
+  var warnings: [String] = []
+  /// The host paths that are not in the backup. It is `nil` from a node of version 0.2.0, which saves none.
+  var leftOut: [String]?
+  /// The entries of `spec.include` that do not exist on the node.
+  var missingInclusions: [String] = []
+  var addedBytes: Int64 = 0
+  var pauseMilliseconds: Int64 = 0
+
+  var json: JSON {
+    [
+      "problems": JSON(texts: problems), "warnings": JSON(texts: warnings), "leftOut": JSON(texts: leftOut ?? []),
+      "missingInclusions": JSON(texts: missingInclusions), "addedBytes": .integer(addedBytes),
+      "pauseMilliseconds": .integer(pauseMilliseconds),
+    ]
+  }
+}
+
+extension BackUpResult {
+  init(_ json: JSON) throws(APIError) {
+    guard let problems = json["problems"]?.arrayValue, let addedBytes = json["addedBytes"]?.integerValue,
+      let pauseMilliseconds = json["pauseMilliseconds"]?.integerValue
+    else { throw APIError(.unavailable, "the node's answer is incomplete") }
+    self.init(
+      problems: problems.compactMap(\.stringValue), warnings: json["warnings"].words,
+      leftOut: json["leftOut"]?.arrayValue?.compactMap(\.stringValue), missingInclusions: json["missingInclusions"].words,
+      addedBytes: addedBytes, pauseMilliseconds: pauseMilliseconds)
+  }
+}
+
+/// What a restore brings back, and under which name.
+enum RestoreItem: Sendable {
+  case resource(ResourceKey, copyName: String)
+  case hostPath(String, target: String)
+
+  /// The item as messages name it.
+  var title: String {
+    switch self {
+    case .resource(let key, _): "\(key.label) of \(key.owner)"
+    case .hostPath(let path, _): path
+    }
+  }
+
+  /// Adds the fields that describe the item to a request.
+  func added(to request: JSON) -> JSON {
+    switch self {
+    case .resource(let key, let copyName):
+      request.with([
+        "kind": .string(key.kind), "name": .string(key.name), "owner": .string(key.owner), "as": .string(copyName),
+      ])
+    case .hostPath(let path, let target): request.with(["path": .string(path), "as": .string(target)])
+    }
+  }
+
+  init(_ json: JSON) throws(APIError) {
+    let incomplete = APIError(.invalid, "the request for a restore is incomplete")
+    guard let newName = json["as"]?.stringValue else { throw incomplete }
+    if let path = json["path"]?.stringValue {
+      self = .hostPath(path, target: newName)
+      return
+    }
+    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+      let name = json["name"]?.stringValue
+    else { throw incomplete }
+    self = .resource(ResourceKey(owner: owner, kind: kind, name: name), copyName: newName)
+  }
+}
+
+/// A request to a node to download one item, or to say whether a backup has it.
 struct FetchRequest: Sendable {
   let repository: RepositoryRequest
-  let key: ResourceKey
-  let copyName: String
+  let item: RestoreItem
   /// The run to restore from, if the user has named one.
   let run: String?
 
-  var json: JSON {
-    repository.json.with([
-      "kind": .string(key.kind), "name": .string(key.name), "owner": .string(key.owner), "as": .string(copyName),
-      "from": run.map(JSON.string),
-    ])
-  }
+  var json: JSON { item.added(to: repository.json).with(["from": run.map(JSON.string)]) }
 }
 
 extension FetchRequest {
   init(_ json: JSON) throws(APIError) {
-    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
-      let name = json["name"]?.stringValue, let copyName = json["as"]?.stringValue
-    else { throw APIError(.invalid, "the request for a restore is incomplete") }
-    self.init(
-      repository: try RepositoryRequest(json), key: ResourceKey(owner: owner, kind: kind, name: name),
-      copyName: copyName, run: json["from"]?.stringValue)
+    self.init(repository: try RepositoryRequest(json), item: try RestoreItem(json), run: json["from"]?.stringValue)
   }
 }

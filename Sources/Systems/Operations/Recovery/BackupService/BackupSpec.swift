@@ -1,3 +1,4 @@
+import Archive
 import BackupFormat
 import Calendar
 import Control
@@ -26,8 +27,13 @@ struct BackupSpec: Sendable {
   let secret: String
   let options: [String]
   let schedule: Schedule?
-  /// The options for `restic forget`.
-  let retention: [String]
+  let retention: Retention
+  /// The host paths that are saved besides those of projects.
+  let included: [String]
+  /// The host paths that are neither saved nor reported.
+  let excludedPaths: [String]
+  let excludedNodes: [String]
+  let timeout: Duration
   let verifiedPercent: Int64
   let pauseLimit: Duration
   let lateAfter: Duration
@@ -39,26 +45,65 @@ struct BackupSpec: Sendable {
     repository = spec.repository
     secret = spec.secret
     options = spec.options
-    guard repository.hasPrefix("/") || Restic.isRemote(repository), !repository.utf8.contains(where: { $0 < 0x20 })
-    else {
-      throw .invalid(
-        "spec.repository", "is not a repository", accepted: "/FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET")
+    guard let location = RepositoryLocation(repository) else {
+      throw .invalid("spec.repository", "is not a repository", accepted: RepositoryLocation.accepted)
     }
-    guard !repository.hasPrefix("s3:") || !repository.contains("@") else {
-      throw .invalid(
-        "spec.repository", "has credentials", accepted: "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the secret")
+    if let variables = location.variablesForCredentials {
+      throw .invalid("spec.repository", "has credentials", accepted: variables + " in the secret")
     }
     let zone: ZoneRule
     do { zone = try TimeZones.rule(named: spec.timeZone) } catch {
       throw APIError(.invalid, "spec.timeZone: \(error)", field: "spec.timeZone")
     }
     schedule = try spec.schedule.map { text throws(APIError) in try Schedule(text, zone: zone) }
-    retention = spec.keep.object.members.map { "--keep-\($0.name)=\($0.value.integerValue ?? 1)" }
+    var counts: [Retention.Period: Int] = [:]
+    for member in spec.keep.object.members {
+      if let period = Retention.Period(rawValue: member.name) { counts[period] = Int(member.value.integerValue ?? 1) }
+    }
+    retention = Retention(counts: counts, zone: zone)
+    (excludedPaths, excludedNodes) = try Self.exclusions(spec.exclude)
+    included = try Self.inclusions(spec.include, outside: excludedPaths)
+    timeout = try spec.timeout.positive(at: "spec.timeout")
     verifiedPercent = spec.verifyPercent
     pauseLimit = try spec.pauseLimit.positive(at: "spec.pauseLimit")
     lateAfter = try spec.lateAfter.positive(at: "spec.lateAfter")
     hooks = try spec.hooks.enumerated().map { (index, hook) throws(APIError) in
       try Hook(hook, path: "spec.hooks[\(index)]")
+    }
+  }
+
+  /// Returns an absolute path without empty parts and `.`, or `nil` for any other text.
+  private static func normalized(_ path: String) -> String? { path.hasPrefix("/") ? TreePath(path)?.absolute : nil }
+
+  private static func exclusions(_ texts: [String]) throws(APIError) -> (paths: [String], nodes: [String]) {
+    var paths: [String] = []
+    var nodes: [String] = []
+    for (index, text) in texts.enumerated() {
+      if let path = normalized(text) {
+        paths.append(path)
+      } else if text.hasPrefix("node/"), case let node = String(text.dropFirst("node/".count)), ResourceName.isValid(node)
+      {
+        nodes.append(node)
+      } else {
+        throw .invalid(
+          "spec.exclude[\(index)]", "is \"\(text.prefix(80))\"", accepted: "an absolute path without .., or node/NAME")
+      }
+    }
+    return (paths, nodes)
+  }
+
+  private static func inclusions(_ texts: [String], outside excluded: [String]) throws(APIError) -> [String] {
+    try texts.enumerated().map { (index, text) throws(APIError) in
+      let field = "spec.include[\(index)]"
+      guard let path = normalized(text), path != "/", !HostPathSelection.isKernelPath(path) else {
+        throw .invalid(
+          field, "is \"\(text.prefix(80))\"",
+          accepted: "an absolute path without .., other than / and outside /dev, /proc and /sys")
+      }
+      if let exclusion = excluded.first(where: path.lies) {
+        throw .invalid(field, "lies in \(exclusion), which {} names", otherFields: ["spec.exclude"])
+      }
+      return path
     }
   }
 }

@@ -34,25 +34,51 @@ struct Hook: Sendable {
   }
 
   /// Runs one of the hook's commands. It throws if the command fails or exceeds the timeout.
-  func run(_ command: [String], of backup: Resource, _ gateway: Gateway, on loop: EventLoop) async throws {
+  ///
+  /// - Parameter keepsWaiting: Returns whether to wait for the workload if it is not running, as after a reboot.
+  func run(
+    _ command: [String], of backup: Resource, waitingWhile keepsWaiting: @escaping @Sendable () -> Bool = { false }, _ gateway: Gateway,
+    on loop: EventLoop
+  ) async throws {
     guard !command.isEmpty else { return }
     do {
       let ended: Void? = try await withTaskExecutorPreference(loop) {
-        try await withTimeout(timeout) { try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop) }
+        try await withTimeout(timeout) {
+          let owner = owner ?? backup.metadata.owner
+          let response = try await start(command, owner: owner, while: keepsWaiting, gateway, loop)
+          try await awaitExit(response)
+        }
       }
       if ended == nil { throw APIError(.requestTimeout, "it did not finish within \(timeout)") }
     } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }
   }
 
-  /// Runs a command through the gateway's exec route. The error for a failed command quotes the end of its standard
-  /// error.
-  private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
+  /// Starts a command, and tries again while the workload does not take it.
+  private func start(
+    _ command: [String], owner: String, while keepsWaiting: () -> Bool, _ gateway: Gateway, _ loop: EventLoop
+  ) async throws -> HTTPResponse {
+    while keepsWaiting() {
+      let response = try? await start(command, owner: owner, gateway, loop)
+      if let response, response.status == .ok { return response }
+      try await Task.sleep(for: .milliseconds(500))
+    }
+    return try await start(command, owner: owner, gateway, loop)
+  }
+
+  /// Starts a command through the gateway's exec route.
+  private func start(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws
+    -> HTTPResponse
+  {
     let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner), gateway.kinds)
     let caller = Caller(user: owner, expiresAt: .now() + timeout, roles: [Caller.administrator])
     let client = InProcessClient(gateway.router(), as: .session { caller }, source: "backup", on: loop)
-    let response = try await client.send(
+    return try await client.send(
       .post, "/v1/cells/\(PercentCoding.encode(name))/exec", query: command.map { (name: "command", value: $0) },
       headers: ["accept": "application/x-ndjson"])
+  }
+
+  /// Waits for the end of a command. The error for a failed one quotes the end of its standard error.
+  private func awaitExit(_ response: HTTPResponse) async throws {
     let errors = Mutex<[UInt8]>([])
     let exit = try await response.readLines { line in
       errors.withLock { $0 = ($0 + ((try? Base64.decode(line["stderr"].text)) ?? [])).suffix(300) }

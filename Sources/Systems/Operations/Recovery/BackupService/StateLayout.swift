@@ -18,7 +18,8 @@ struct StateLayout: Sendable {
   /// A set of folders that must be copied at the same moment.
   struct Group: Sendable {
     var title: String
-    var folders: [String]
+    var folders: [String] = []
+    var hostRoots: [HostRoot] = []
     /// Whether the folders hold the daemon's own files, which belong to no resource.
     var belongsToDaemon = false
   }
@@ -47,6 +48,9 @@ struct StateLayout: Sendable {
     let excluded = ["store", "store-cache", "trash", "backup-work"] + participants.compactMap(\.database)
     return try Files.names(in: state).filter { !StateRestore.isTransient($0) && !excluded.contains($0) }.sorted()
   }
+
+  /// Returns the daemon's own folders without symbolic links, including those on other disks.
+  func ownFolders() throws -> [String] { try (folders() + ["."]).map(source) + [Files.resolved(context.folders.runtime)] }
 
   /// Returns the folders directly in the state folder. They may be links to other disks.
   func folders() throws -> [String] { try names().filter { Files.isDirectory(source($0)) } }
@@ -105,32 +109,45 @@ struct StateLayout: Sendable {
     return (held, missing)
   }
 
-  /// Returns one group for each resource. Groups are merged where one cell writes to several, since a database may have
-  /// its log on another volume than its tables.
-  func groups(of resources: [ResourceFolders]) async -> [Group] {
+  /// Returns one group for each resource and each host path. Groups are merged where one cell writes to several, since a
+  /// database may have its log on another volume than its tables.
+  func groups(of resources: [ResourceFolders], and hostRoots: [HostRoot]) async -> [Group] {
     var groups = resources.map { Group(title: $0.resource.title, folders: $0.files.values.sorted()) }
+    groups += hostRoots.map { Group(title: $0.path, hostRoots: [$0]) }
     var indices: [String: Int] = [:]
-    for (index, group) in groups.enumerated() { for folder in group.folders { indices[source(folder)] = index } }
-    for cell in await node?.list().map(\.configuration) ?? [] {
+    for (index, group) in groups.enumerated() { for path in sources(of: group) { indices[path] = index } }
+    for cell in await cells() {
       let written = Set(cell.writtenFolders.compactMap { indices[$0] }).sorted()
       for other in written.dropFirst() {
-        for folder in groups[other].folders { indices[source(folder)] = written[0] }
+        for path in sources(of: groups[other]) { indices[path] = written[0] }
         groups[written[0]].folders += exchange(&groups[other].folders, with: [])
+        groups[written[0]].hostRoots += exchange(&groups[other].hostRoots, with: [])
         groups[written[0]].title += ", " + groups[other].title
       }
     }
-    return groups.filter { !$0.folders.isEmpty }
+    return groups.filter { !$0.folders.isEmpty || !$0.hostRoots.isEmpty }
   }
 
-  /// Returns the cgroups of all cells that can write to these folders, including sandboxes and hypervisors.
-  func controlGroups(writingTo sources: [String]) async -> [String] {
-    var groups: [String] = []
-    for cell in await node?.list().map(\.configuration) ?? []
-    where cell.writtenFolders.contains(where: sources.contains) {
-      if let group = await node?.controlGroup(ofCell: cell.id) { groups.append(group) }
+  private func sources(of group: Group) -> [String] { group.folders.map(source) + group.hostRoots.map(\.path) }
+  private func cells() async -> [CellConfiguration] { await node?.list().map(\.configuration) ?? [] }
+
+  /// Returns the cgroups of all cells that can write to a group's folders, including sandboxes and hypervisors.
+  func controlGroups(writingTo group: Group) async -> [String] {
+    let sources = Set(sources(of: group))
+    var controlGroups: [String] = []
+    for cell in await cells() {
+      // A cell that has mounted the whole host is a tool for its administration, not an application with data there.
+      let mountsFolderAbove = cell.writtenPaths.contains { path in
+        path != "/" && group.hostRoots.contains { $0.path.lies(in: path) }
+      }
+      guard mountsFolderAbove || cell.writtenFolders.contains(where: sources.contains) else { continue }
+      if let controlGroup = await node?.controlGroup(ofCell: cell.id) { controlGroups.append(controlGroup) }
     }
-    return groups
+    return controlGroups
   }
+
+  /// Returns the paths of the node that its cells can write to now.
+  func writtenPaths() async -> [String] { Array(Set(await cells().flatMap(\.writtenPaths))) }
 }
 
 extension CellConfiguration {
@@ -138,13 +155,17 @@ extension CellConfiguration {
     if case .overlay(let upper?) = root.mode { Files.resolved(upper) } else { nil }
   }
 
-  /// The folders of the node that the cell can write to, and all their ancestors.
-  fileprivate var writtenFolders: [String] {
+  /// The paths of the node that the cell can write to.
+  fileprivate var writtenPaths: [String] {
     let bound = (mounts + provided).map { mount -> String? in
       if case .bind(let source, _, false, _, _) = mount { Files.resolved(source) } else { nil }
     }
-    return (bound + [writableLayer]).compactMap { $0 }.flatMap { sequence(first: $0, next: ResourceName.parent) }
+    let writableRoot = root.mode == .readWrite ? root.layers.map(Files.resolved) : []
+    return (bound + [writableLayer]).compactMap { $0 } + writableRoot
   }
+
+  /// The paths of the node that the cell can write to, and all their ancestors.
+  fileprivate var writtenFolders: [String] { writtenPaths.flatMap { sequence(first: $0, next: ResourceName.parent) } }
 }
 
 extension Resource {

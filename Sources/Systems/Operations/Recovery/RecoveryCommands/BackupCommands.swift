@@ -8,12 +8,12 @@ import OperationsSchema
 /// `aether backup` and its subcommands.
 enum BackupCommands {
   static let command = Command(
-    "backup", "Run, list, verify and restore backups",
+    "backup", "Run, cancel, list, verify and restore backups",
     discussion: """
       Create a Backup resource first: see `aether explain backup`. To restore a whole node, use
       `aetherd restore`.
       """,
-    subcommands: [run, list, verify, restore])
+    subcommands: [run, cancel, list, verify, restore])
 
   private static let nameOperand = Operand(
     "BACKUP", "name of the Backup resource", completion: .dynamic("kind:backups"))
@@ -27,15 +27,21 @@ enum BackupCommands {
   }
 
   /// Posts a request and returns its result. Progress goes to standard error: on one line on a terminal, and otherwise
-  /// every ten seconds.
+  /// every ten seconds. A warning gets a line of its own at once.
   private static func postShowingProgress(_ path: String, body: JSON? = nil, _ client: APIClient) async throws -> JSON {
     let clearLine = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : nil
     var shownAt = ContinuousClock.now
     var result: JSON?
+    var lastWarning: String?
     defer { try? Output.write(clearLine ?? "", to: STDERR_FILENO) }
     try await client.lines("POST", path, body: body) { json in
       let line = V1.BackupProgress(json)
       result = line.result
+      if let warning = line.progress, warning.contains("warning: ") {
+        guard exchange(&lastWarning, with: warning) != warning else { return }
+        try Output.write(clearLine ?? "", to: STDERR_FILENO)
+        return Output.error(Readable.whole(warning))
+      }
       guard let text = line.progress.map(Readable.line), clearLine != nil || .now - shownAt > .seconds(10)
       else { return }
       shownAt = .now
@@ -46,7 +52,7 @@ enum BackupCommands {
   }
 
   private static let run = Command(
-    "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted.",
+    "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted. `aether backup cancel` ends it.",
     options: [.json],
     operands: [nameOperand]
   ) { arguments in
@@ -58,8 +64,20 @@ enum BackupCommands {
     return run.problems.isEmpty ? 0 : 1
   }
 
+  private static let cancel = Command(
+    "cancel", "Cancel the backup that is running",
+    discussion: "The command waits for the backup's `after` hooks. Earlier backups are kept.", operands: [nameOperand]
+  ) { arguments in
+    let run = V1.BackupRun(try await postShowingProgress(path(arguments, "cancellations"), APIClient(arguments)))
+    let isCancelled = run.cancelled == true
+    // The first problem of a cancelled run only says so.
+    for text in run.problems.dropFirst(isCancelled ? 1 : 0) { Output.error(Readable.whole(text)) }
+    try Output.write("backup \(run.id) \(isCancelled ? "cancelled" : "had already ended")\n")
+    return 0
+  }
+
   private static let list = Command(
-    "list", "List the backups in the repository", options: [.json], operands: [nameOperand]
+    "list", "List the backups in the repository, in the order in which they were made", options: [.json], operands: [nameOperand]
   ) { arguments in
     let answer = V1.BackupRuns(try await APIClient(arguments).call("GET", path(arguments, "runs")))
     var table = Table(["ID", "STATE", "NODE"])
@@ -79,29 +97,51 @@ enum BackupCommands {
   }
 
   private static let restore = Command(
-    "restore", "Restore one volume, machine, snapshot or agent, or the files of a cell",
+    "restore", "Restore one volume, machine, snapshot, agent or host path, or the files of a cell",
     discussion: """
-      An existing resource is never overwritten: use --as, or delete it first.
+      Nothing is ever overwritten: use --as, or first delete the resource or move the path away.
       examples:
         aether backup restore nightly volume/data --as yesterday
         aether backup restore nightly agent/scout --of alice --from 20270131-020000
+        aether backup restore nightly /srv/shop/postgres --node w1 --onto w2
       """,
     options: [
-      RecoveryCommands.asOption, .value("from", nil, "ID", "Backup ID from `aether backup list` [default: the latest]"),
+      .value("as", nil, "NAME", "Restore it under a different name, or to a different absolute path"),
+      .value("from", nil, "ID", "Backup ID from `aether backup list` [default: the one made last]"),
       .value("of", nil, "OWNER", "Owner of the resource"),
-      .value("node", nil, "NODE", "Node that the resource was on", completion: .dynamic("kind:nodes")),
-    ], operands: [nameOperand, Operand("RESOURCE", "KIND/NAME")]
+      .value("node", nil, "NODE", "Node that it was on, even a removed one", completion: .dynamic("kind:nodes")),
+      .value(
+        "onto", nil, "NODE", "Node to restore it onto [default: its own node if connected, or the leader]",
+        completion: .dynamic("kind:nodes")),
+    ], operands: [nameOperand, Operand("RESOURCE", "KIND/NAME, or the absolute path of a host directory or file")]
   ) { arguments in
     let client = try APIClient(arguments)
-    guard let (kind, name) = try await RecoveryCommands.target(arguments.operand("RESOURCE") ?? "", client) else {
-      throw UsageError("RESOURCE has no kind; accepted: KIND/NAME, such as volume/data", path: arguments.path)
+    let operand = arguments.operand("RESOURCE") ?? ""
+    guard !operand.hasPrefix("/") else { return try await restore(hostPath: operand, arguments, client) }
+    guard !operand.hasPrefix("."), let (kind, name) = try await RecoveryCommands.target(operand, client) else {
+      throw UsageError(
+        "RESOURCE has no kind; accepted: KIND/NAME, such as volume/data, or an absolute path", path: arguments.path)
     }
-    var body: JSONObject = ["kind": .string(kind.kind), "name": .string(name)]
-    for (field, option) in ["as": "as", "from": "from", "owner": "of", "node": "node"] {
-      body[field] = arguments.value(option).map(JSON.string)
-    }
-    let resource = try await postShowingProgress(path(arguments, "restores"), body: .object(body), client)
+    let owner = arguments.value("of").map(JSON.string)
+    let body = restoreOptions(arguments).with(["kind": .string(kind.kind), "name": .string(name), "owner": owner])
+    let resource = try await postShowingProgress(path(arguments, "restores"), body: body, client)
     try await RecoveryCommands.waitAndReport(resource, arguments.value("of").map(client.acting) ?? client)
+    return 0
+  }
+
+  /// Returns the fields of a restore that resources and host paths have in common.
+  private static func restoreOptions(_ arguments: ParsedArguments) -> JSON {
+    var body = JSONObject()
+    for name in ["as", "from", "node", "onto"] { body[name] = arguments.value(name).map(JSON.string) }
+    return .object(body)
+  }
+
+  private static func restore(hostPath: String, _ arguments: ParsedArguments, _ client: APIClient) async throws -> Int32 {
+    guard !arguments.isGiven("of") else { throw UsageError("--of is not for a host path", path: arguments.path) }
+    let body = restoreOptions(arguments).with(["path": .string(hostPath)])
+    let result = V1.RestoredPath(try await postShowingProgress(path(arguments, "restores"), body: body, client))
+    let place = result.node.map { " on node \($0)" } ?? ""
+    try Output.write(Readable.whole("\(result.path) restored\(place)") + "\n")
     return 0
   }
 }

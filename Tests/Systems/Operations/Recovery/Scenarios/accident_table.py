@@ -2,6 +2,7 @@
 
 import json
 import signal
+import socket
 
 from cluster import clustered
 from holders import (
@@ -15,12 +16,14 @@ from holders import (
     shut_down,
     start,
 )
-from node import main, same, scenario, until
+from node import free_port, main, same, scenario, until
+from wall_clock import DAY, WallClock
 
 # Further rows. Each command succeeds only with the data.
 OTHERS = {
     "cell/shop": "aether exec shop -- grep 4711 /note",
     "device/pi": "aether device shell pi help",
+    "host directory": "aether exec uploader -- grep 4711 /srv/note",
     "image/box": "aether run --rm --pull never box -- grep one /version",
 }
 FOLDERS = "{volumes,machines,apps,swarms,automata,agents,images,devices.key}"
@@ -33,6 +36,9 @@ def fill_all(node):
     import_box(node, "one")
     node.apply("Cell", "shop", root={"image": "box"})
     node.sh("aether exec shop -- sh -c 'echo 4711 >/note'")
+    node.sh("mkdir -m 777 uploads")
+    node.apply("Cell", "uploader", mounts=[{"source": node.folder + "/uploads", "target": "/srv", "mode": "readWrite"}])
+    node.sh("aether exec uploader -- sh -c 'echo 4711 >/srv/note'")
     line = next(line for line in node.sh("aether device token --name pi 2>&1").splitlines() if "device enrol" in line)
     node.spawn(line.strip() + " --state pi >pi.log 2>&1")
     until(lambda: node.succeeds(OTHERS["device/pi"]))
@@ -145,11 +151,33 @@ def disk_is_full(node):
     until(lambda: node.succeeds("aether volume create more"))
 
 
+def clock_jumps_forward_and_back(node):
+    node.sh("aether run --rm -v deleted:/srv -- touch /srv/note; aether delete volume deleted")
+    clock = WallClock(node)
+    node.kill()
+    node.start(clock.prefix)
+    declare_backup(node, include=[node.folder + "/uploads"], keep={"daily": 2})
+    for days in [400, -400, 0]:
+        clock.shift(days * DAY)
+        node.sh("aether backup run all")
+    same(len(json.loads(node.sh("aether backup list all -o json"))["items"]), 3)
+    node.sh("aether trash restore volume/deleted; aether delete volume deleted --purge")
+
+
+def repository_hangs(node):
+    with socket.create_server(("127.0.0.1", free_port())) as silent:
+        declare_backup(node, f"rest:http://127.0.0.1:{silent.getsockname()[1]}/", name="offsite")
+        node.spawn("aether backup run offsite 2>/dev/null")
+        until(lambda: node.get("backup offsite")["status"]["message"] == "opening the repository")
+        check(node)
+        node.sh("aether backup restore all volume/data --as copy; aether delete volume copy --purge")
+        node.sh("aether backup cancel offsite; aether delete backup offsite")
+
+
 def node_is_reinstalled(node):
-    declare_backup(node)
     node.sh("aether backup run all")
     shut_down(node)
-    node.sh("rm -r state/*; aetherd restore --root state -c aetherd.yaml repository")
+    node.sh("rm -r state/* uploads; aetherd restore --root state -c aetherd.yaml repository")
     start(node)
 
 
@@ -170,6 +198,8 @@ def on_one_node(node):
             store_is_damaged,
             disk_is_full,
             reboot,
+            clock_jumps_forward_and_back,
+            repository_hangs,
             node_is_reinstalled,
         ]:
             signal.alarm(600)
@@ -179,6 +209,20 @@ def on_one_node(node):
     finally:
         node.kill()
         node.result(f"aetherd end-work --root {node.root} || :; umount -l state")
+
+
+def node_is_lost_for_good(cluster):
+    """All that was on the worker comes back on the leader."""
+    leader, worker = cluster.leader, cluster["w1"]
+    declare_backup(leader, include=[leader.folder + "/uploads"])
+    leader.sh("aether backup run all")
+    shut_down(worker)
+    worker.sh("rm -r state")
+    leader.sh("rm -r uploads")
+    cluster.wait_connected("w1", False)
+    leader.sh("aether node remove w1; aether backup restore all $PWD/uploads --node w1")
+    for name in ["machinesnapshot/base", "machine/dev", "volume/data", "agent/scout", "app/ledger", "automaton/thermostat"]:
+        leader.sh(f"aether delete {name}; aether backup restore all {name}")
 
 
 @clustered(workers=0, apps={"allowUnsigned": True})
@@ -195,6 +239,10 @@ def a_move_is_interrupted(cluster):
     same({cluster.node_of(name) for name in READERS.keys() - {"swarm/board"}}, {"w1"})
     # A cell starts afresh on another node; its files stay in the trash of the old one.
     leader.sh("aether node uncordon c1; aether delete cell shop --purge; aether trash restore cell/shop --as shop")
+    check(leader)
+    print("node_is_lost_for_good", flush=True)
+    signal.alarm(900)
+    node_is_lost_for_good(cluster)
     check(leader)
 
 

@@ -22,6 +22,7 @@ enum DeploymentKind {
     definition.quotaFields = CellKind.definition.quotaFields.map { ($0.quota, "cell." + $0.path) }
     definition.replacesReplicas = DeploymentTemplate.replacesReplicas
     definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
+    definition.writtenHostPaths = DeploymentTemplate.writtenHostPaths
     definition.resolveReferences = DeploymentTemplate.resolveReferences
     return definition
   }()

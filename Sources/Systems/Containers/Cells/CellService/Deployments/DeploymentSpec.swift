@@ -107,6 +107,11 @@ extension ReplicaTemplate {
     }
   }
 
+  /// Returns the paths of the node that the replicas can write to.
+  @Sendable static func writtenHostPaths(_ resource: Resource) -> [String] {
+    parts(of: resource).compactMap(\.cell).flatMap(CellKind.writtenHostPaths)
+  }
+
   /// Returns the permissions that the replicas need on other resources, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
     let template = Self(resource.spec)
