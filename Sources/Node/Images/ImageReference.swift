@@ -59,6 +59,12 @@ public struct ImageReference: Sendable, Hashable, CustomStringConvertible {
     return (repository.hasPrefix(official) ? String(repository.dropFirst(official.count)) : repository) + suffix
   }
 
+  /// The digest of an image, or a prefix of it, if the text was `sha256:DIGITS`. That only looks like a name with a tag.
+  var bareDigest: String? {
+    guard registry == Self.standardRegistry, repository == "library/sha256", digest == nil else { return nil }
+    return familiar
+  }
+
   private var suffix: String { (tag.map { ":\($0)" } ?? "") + (digest.map { "@\($0)" } ?? "") }
 
   // MARK: Grammar

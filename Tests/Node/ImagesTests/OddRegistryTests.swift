@@ -1,3 +1,4 @@
+import Async
 import Compression
 import Foundation
 import JSON
@@ -148,5 +149,33 @@ import Testing
     task.cancel()
     #expect(await task.value == .cancelled)
     #expect(try leftovers(scratch("store")) == "0\n")
+  }
+
+  @Test func doesNotWaitForAnotherOwnersPullOfTheSameLayer() async throws {
+    let hasBegun = Latch()
+    let mayEnd = Latch()
+    async let stalled = failure { [store] in
+      try await store.importing("bob") { id throws(ImageError) in
+        try await store.obtain(JSON.digest(Self.layer), blob: nil, id) { _ throws(ImageError) in
+          hasBegun.open()
+          try? await mayEnd.wait()
+          throw .cancelled
+        }
+      }
+    }
+    try await hasBegun.wait()
+    let image = try await pull(ScriptedServer([manifest, configuration, blob()]))
+    mayEnd.open()
+    #expect(await stalled != nil)
+    #expect(FileManager.default.fileExists(atPath: image.layers[0] + "/file"))
+    #expect(try leftovers(scratch("store")) == "1\n")
+  }
+
+  @Test func asksNoRegistryForADigestWithoutAName() async throws {
+    let image = try await pull(ScriptedServer([manifest, configuration, blob()]))
+    let reference = try ImageReference(image.digest)
+    #expect(try await store.pull(reference, owner: "anna") == image)
+    let error = await failure { try await store.pull(reference, owner: "bob") }
+    #expect(error?.kind == .notFound && error?.message.contains("NAME@sha256:DIGEST") == true)
   }
 }

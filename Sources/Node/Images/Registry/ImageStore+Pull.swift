@@ -11,6 +11,11 @@ extension ImageStore {
     _ reference: ImageReference, owner: String, options: PullOptions = PullOptions(),
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
+    if let digest = reference.bareDigest {
+      if let known = try? image(digest, owner: owner) { return known }
+      throw ImageError(
+        .notFound, "there is no image \(digest), and a digest alone names no registry; to pull it, write NAME@sha256:DIGEST")
+    }
     // A digest never stands for something else.
     if reference.digest != nil, options.platform == nil, let known = try? image(reference.description, owner: owner) {
       return known

@@ -30,7 +30,7 @@ extension ImageStore {
     return try result.get()
   }
 
-  /// Brings a layer into the store, unless its owner has it. Imports of the same layer share the work.
+  /// Brings a layer into the store, unless its owner has it. One owner's imports of a layer share the work.
   ///
   /// - Parameters:
   ///   - digest: of the uncompressed contents.
@@ -51,7 +51,7 @@ extension ImageStore {
         store.state.withLock { $0.show(name, id) }
         return true
       case .unpack:
-        defer { store.state.withLock { $0.finish(name) } }
+        defer { store.state.withLock { $0.finish(name, id) } }
         let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
         do throws(ImageError) {
           let contents = try await receive(digest, blob, feed, into: folder, id)

@@ -117,7 +117,7 @@ extension ImageStore {
     try await body("\(store.folder.layers)/\(layer)")
   }
 
-  /// Adds an image of a store that is trusted. Imports of the same layer share the work.
+  /// Adds an image of a store that is trusted. One owner's imports of a layer share the work.
   public func add(_ shared: SharedImage, layers source: LayerSource) async throws(ImageError) -> StoredImage {
     let owner = ExactString(shared.owner)
     guard let contents = SharedImage.Contents(shared.json) else {
@@ -152,7 +152,7 @@ extension ImageStore {
       case .none, .verify: return
       case .wait(let end): for await _ in end {}
       case .unpack:
-        defer { store.state.withLock { $0.finish(name) } }
+        defer { store.state.withLock { $0.finish(name, id) } }
         let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
         do {
           try await source(name, folder)

@@ -9,7 +9,13 @@ struct StoreState: Sendable {
   private var imports: [Int: Import] = [:]
   private var importCount = 0
   /// Layers that are being unpacked, with those who wait for them.
-  private var unpacking: [String: [AsyncStream<Never>.Continuation]] = [:]
+  private var unpacking: [OwnedLayer: [AsyncStream<Never>.Continuation]] = [:]
+
+  /// Only imports of one owner wait for each other, since another owner's source may be as slow as they like.
+  private struct OwnedLayer: Hashable {
+    var owner: ExactString
+    var layer: String
+  }
 
   private struct Import {
     var owner: ExactString
@@ -56,9 +62,9 @@ struct StoreState: Sendable {
     case none
     /// Download it to show that its owner has access. It is on the disk already.
     case verify
-    /// Download and unpack it, then call ``finish(_:)``.
+    /// Download and unpack it, then call ``finish(_:_:)``.
     case unpack
-    /// Somebody does that. Claim it again when the stream ends.
+    /// Another import of the same owner does that. Claim it again when the stream ends.
     case wait(AsyncStream<Never>)
   }
 
@@ -69,12 +75,13 @@ struct StoreState: Sendable {
       let isShown = imports.values.contains { $0.owner == owner && $0.shown.contains(layer) }
       return isShown || catalog.hasLayer(layer, owner: owner) ? .none : .verify
     }
-    if unpacking[layer] != nil {
+    let key = OwnedLayer(owner: owner, layer: layer)
+    if unpacking[key] != nil {
       let (stream, continuation) = AsyncStream.makeStream(of: Never.self)
-      unpacking[layer]?.append(continuation)
+      unpacking[key]?.append(continuation)
       return .wait(stream)
     }
-    unpacking[layer] = []
+    unpacking[key] = []
     return .unpack
   }
 
@@ -93,8 +100,9 @@ struct StoreState: Sendable {
   }
 
   /// Ends the work on a layer, whether it is there now or not.
-  mutating func finish(_ layer: String) {
-    for waiting in unpacking.removeValue(forKey: layer) ?? [] { waiting.finish() }
+  mutating func finish(_ layer: String, _ id: Int) {
+    guard let owner = imports[id]?.owner else { return }
+    for waiting in unpacking.removeValue(forKey: OwnedLayer(owner: owner, layer: layer)) ?? [] { waiting.finish() }
   }
 
   /// Notes that an import has brought the contents of a layer, which is on the disk.
