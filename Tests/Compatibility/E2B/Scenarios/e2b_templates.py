@@ -106,6 +106,13 @@ def tags(node, ada):
     for call, reason in [(lambda: Sandbox.create("tagged"), "was not found"), (lambda: Template.assign_tags("tagged:v1", ":x"), "tags has")]:
         with refused(reason):
             call()
+    many = [f"t{number}" for number in range(60_000)]
+    for path, body in [
+        ("/e2b/v3/templates", {"name": "tagged", "tags": many}),
+        ("/e2b/templates/tags", {"target": "tagged:v1", "tags": many}),
+        ("/e2b/templates/tags", {"target": "tagged:v1", "tags": many[:64]}),
+    ]:
+        assert "up to 64" in ada.call("POST", path, body, 400)["message"]
     Sandbox.delete_snapshot("tagged")
 
 

@@ -16,7 +16,7 @@ final class Build: Sendable {
 
   struct State: Sendable {
     var phase = Phase.waiting
-    var changedAt = Timestamp.now()
+    var changedAt = ContinuousClock.now
     var logEntries: [JSON] = []
     /// The current step, as SDKs name it: `base`, a number, or `finalize`.
     var step = "base"
@@ -106,7 +106,7 @@ final class Build: Sendable {
   func end(_ error: (any Error)?) {
     state.update { state in
       state.endLine()
-      state.changedAt = .now()
+      state.changedAt = .now
       state.phase = .ready
       guard let error else { return }
       let reason = APIError(wrapping: error).message
@@ -155,6 +155,6 @@ final class BuildRegistry: Sendable {
   }
 
   private static func removeExpired(_ all: inout [Build]) {
-    all.removeAll { $0.state.value.phase != .building && .now() - $0.state.value.changedAt > retentionTime }
+    all.removeAll { $0.state.value.phase != .building && .now - $0.state.value.changedAt > retentionTime }
   }
 }

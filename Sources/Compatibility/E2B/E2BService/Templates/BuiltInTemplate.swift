@@ -87,7 +87,7 @@ extension E2BAPI {
     let olderImage = image == nil ? nil : try? await imageNames(calls).first { $0.hasPrefix(prefix) }
     let usesFallback = lastFailure != nil && template == .base
     if olderImage != nil || usesFallback {
-      let isBuildDue = lastFailure.map { .now() - $0.changedAt > Self.retryInterval } ?? true
+      let isBuildDue = lastFailure.map { .now - $0.changedAt > Self.retryInterval } ?? true
       if isBuildDue { _ = try build(template, calls) }
       return olderImage.map { origin(image: $0, process: template.process) } ?? fallbackOrigin
     }

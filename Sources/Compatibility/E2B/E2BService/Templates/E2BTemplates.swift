@@ -14,6 +14,8 @@ import Node
 /// The name of a template with an optional tag: `NAME` or `NAME:TAG`.
 struct TemplateName: Sendable, CustomStringConvertible {
   static let defaultTag = "default"
+  /// The number of tags that one build can have, as in the schema of `spec.e2bTemplate`.
+  static let tagsMax = 64
 
   let name: String
   let givenTag: String?
@@ -37,6 +39,9 @@ struct TemplateName: Sendable, CustomStringConvertible {
         tag.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
       else { throw .invalid("tags", "has \"\(text.prefix(200))\"", accepted: "1 to 128 of a-z, A-Z, 0-9, ., _ and -") }
       if !tags.contains(tag) { tags.append(tag) }
+      guard tags.count <= Self.tagsMax else {
+        throw .invalid("tags", "has too many different tags", accepted: "up to \(Self.tagsMax)")
+      }
     }
     return tags
   }
@@ -282,7 +287,12 @@ extension E2BAPI {
     try reader.refuseUnknown()
     let all = try await finishedTemplates(named: wanted.name, context)
     guard let target = all.last(where: { $0.matches(wanted) }) else { throw Self.notFound(wanted.description) }
-    try await retag(target, by: caller) { existing in existing + tags.filter { !existing.contains($0) } }
+    let combined = target.tags + tags.filter { !target.tags.contains($0) }
+    guard combined.count <= TemplateName.tagsMax else {
+      throw APIError.invalid(
+        "tags", "would give the build \(combined.count) tags", accepted: "up to \(TemplateName.tagsMax) for one build")
+    }
+    try await retag(target, by: caller) { _ in combined }
     for other in all where other.buildID != target.buildID {
       try await retag(other, by: caller) { $0.filter { !tags.contains($0) } }
     }

@@ -39,6 +39,8 @@ struct Recipe: Sendable {
   }
 
   private static let stepsMax = 500
+  /// The number of variables that all steps together may set.
+  private static let variablesMax = 2048
   /// The maximum size of a step's argument. Linux accepts arguments of up to 128 KiB.
   private static let commandBytesMax = 120_000
 
@@ -72,6 +74,11 @@ struct Recipe: Sendable {
       throw .invalid("steps", "has \(items.count) items", accepted: "up to \(Self.stepsMax)")
     }
     for (index, item) in items.enumerated() { steps.append(try Self.step(item, path: "steps[\(index)]")) }
+    var variableCount = 0
+    for case .environment(let pairs) in steps.map(\.action) { variableCount += pairs.count }
+    guard variableCount <= Self.variablesMax else {
+      throw .invalid("steps", "set \(variableCount) variables", accepted: "up to \(Self.variablesMax)")
+    }
     isForced = try reader.optionalBool("force") ?? false
     for (field, name) in [("startCmd", "start"), ("readyCmd", "ready")] {
       guard let command = try reader.optionalString(field), !command.isEmpty else { continue }
