@@ -50,6 +50,9 @@ public struct ClockHistory: Sendable, Equatable {
     uptimeMilliseconds = reading.uptimeMilliseconds
   }
 
+  /// The date that the wall clock showed at the last reading.
+  public var date: Timestamp { Timestamp(milliseconds: current.lastDate) }
+
   /// Adds the time since the last reading. Nothing is added across a reboot, since only the wall clock could tell it.
   ///
   /// - Returns: How far the wall clock has jumped since the last reading, or `nil` if it has run steadily.

@@ -53,7 +53,7 @@ public final class ObservedClock: Sendable {
   public func now() -> Timestamp { readClocks().date }
 
   /// Returns the time that has been seen to pass since the wall clock showed `date`.
-  public func age(of date: Timestamp) -> Duration { snapshot.age(of: date) }
+  @Sendable public func age(of date: Timestamp) -> Duration { snapshot.age(of: date) }
 
   /// The history up to now, for a caller that asks for the ages of many dates.
   public var snapshot: ClockHistory {

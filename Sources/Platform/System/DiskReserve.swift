@@ -3,6 +3,8 @@ import Synchronization
 
 /// The space of a file system that is available to workloads.
 public struct DiskSpace: Sendable {
+  private static let fullBelowBytes: Int64 = 16 << 20
+
   public let freeBytes: Int64
   public let totalBytes: Int64
 
@@ -15,9 +17,11 @@ public struct DiskSpace: Sendable {
   }
 
   /// Whether so little space is free that the store refuses new resources.
-  public var isFull: Bool { freeBytes < 16 << 20 }
+  public var isFull: Bool { freeBytes < Self.fullBelowBytes }
   /// Whether the disk is full, or has less than 5% and less than 1 GiB free.
-  public var isUnderPressure: Bool { isFull || freeBytes < min(totalBytes / 20, 1 << 30) }
+  public var isUnderPressure: Bool { missingBytes > 0 }
+  /// How much has to be freed so that the disk is no longer under pressure.
+  public var missingBytes: Int64 { max(0, max(Self.fullBelowBytes, min(totalBytes / 20, 1 << 30)) - freeBytes) }
   public var summary: String { "\(freeBytes >> 20) of \(totalBytes >> 20) MiB are free" }
 }
 

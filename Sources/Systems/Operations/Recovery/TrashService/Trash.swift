@@ -1,5 +1,6 @@
 import Archive
 import Async
+import Clocks
 import ClusterAPI
 import ContainersSchema
 import Control
@@ -40,6 +41,7 @@ public actor Trash {
   /// The folder with one file for each entry. The data itself is elsewhere; see ``folder(of:)``.
   private let directory: String
   private let store: ResourceStore
+  private let clock: ObservedClock
   private let membership: Membership
   /// The services that own data, by kind.
   private let dataOwners: [String: any DataOwner]
@@ -69,6 +71,7 @@ public actor Trash {
     self.settings = settings
     directory = context.folders.state + "/trash"
     store = context.store
+    clock = context.clock
     membership = context.membership
     dataOwners = context.dataOwners
     let controlled = context.services.flatMap { type(of: $0).kinds }
@@ -220,7 +223,7 @@ public actor Trash {
   /// Writes an entry durably, and holds the image that it needs.
   private func writeEntry(_ item: TrashItem) throws {
     var entry = TrashEntry(
-      resource: item.resource, deletedAt: .now(), parts: item.parts.map(TrashEntry.Part.resource), name: item.name)
+      resource: item.resource, deletedAt: clock.now(), parts: item.parts.map(TrashEntry.Part.resource), name: item.name)
     if let digest = item.image { try images?.hold(digest, for: entry) }
     entry.resource.status = [:]
     try Files.makeDirectories(directory, mode: 0o700)
@@ -230,7 +233,8 @@ public actor Trash {
 
   // MARK: Requests
 
-  /// Returns entries as items of `GET /v1/trash`. It first measures them, and erases those of pruned images.
+  /// Returns entries as items of `GET /v1/trash`, oldest first. It first measures them, and erases those of pruned
+  /// images.
   ///
   /// - Parameters:
   ///   - owner: The owner whose entries are wanted, or `nil` for all dataOwners.
@@ -240,14 +244,23 @@ public actor Trash {
     // The entries may have changed while they were measured.
     let uids = uid.map { [$0] } ?? Array(entries.keys)
     let wanted = uids.compactMap { entries[$0] }.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }
-    return wanted.map { entry in
+    let history = clock.snapshot
+    return Self.oldestFirst(wanted, history).map { entry, age in
       [
         "id": .string(entry.uid), "kind": .string(entry.resource.kind), "name": .string(entry.resource.metadata.name),
         "owner": .string(entry.resource.metadata.owner), "bytes": .integer(entry.bytes ?? 0),
         "deletedAt": .string(entry.deletedAt.description),
-        "expiresAt": .string((entry.deletedAt + settings.keep).description),
+        "expiresAt": .string((history.date + (settings.keep - age)).description),
       ]
     }
+  }
+
+  /// Sorts entries by the time that has really passed since their deletion, which their dates do not tell.
+  private static func oldestFirst(
+    _ entries: [TrashEntry], _ history: ClockHistory
+  ) -> [(entry: TrashEntry, age: Duration)] {
+    let aged = entries.map { (entry: $0, age: history.age(of: $0.deletedAt)) }
+    return aged.sorted { $0.age == $1.age ? $0.entry.deletedAt < $1.entry.deletedAt : $0.age > $1.age }
   }
 
   /// Returns the folders that hold an owner's data in the trash.
@@ -388,28 +401,44 @@ public actor Trash {
 
   // MARK: Limits
 
-  /// Erases the entries that have expired or exceed the limits, in the order of ``TrashEntry/erasureOrder``.
+  /// Erases the entries that the ``ErasurePlan`` names, except those that are being restored.
   private func sweep() async {
     defer { declaredUIDCache = [:] }
     await updateSizesAndErasePrunedImages(Array(entries.keys))
-    // Both totals cover the current entry and those after it in the order.
-    var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
-    var count = entries.count
-    for entry in entries.values.sorted(by: { $0.erasureOrder < $1.erasureOrder }) where !Task.isCancelled {
-      defer {
-        bytes -= entry.bytes ?? 0
-        count -= 1
-      }
-      guard !isClaimed(entry), !busyUIDs.contains(entry.uid), let owner = dataOwner(of: entry.resource) else {
-        continue
-      }
-      let isDownloading = Files.exists("\(owner.trash)/\(Self.downloadName)")
-      // `DiskSpace` is `nil` if the disk is not mounted.
-      guard !isDownloading, let space = DiskSpace(at: owner.trash),
-        let reason = settings.reasonToErase(age: .now() - entry.deletedAt, count: count, bytes: bytes, space: space)
+    let candidates = erasureCandidates()
+    let plan = ErasurePlan(candidates, settings)
+    for uid in candidates.map(\.uid) where !Task.isCancelled {
+      guard let reason = plan.reasons[uid], let entry = entries[uid], !isClaimed(entry), !busyUIDs.contains(uid),
+        let owner = dataOwner(of: entry.resource), !Files.exists("\(owner.trash)/\(Self.downloadName)")
       else { continue }
-      await loggingErrors("erase data") { try await erase(entry.uid, because: reason) }
+      await loggingErrors("erase data") { try await erase(uid, because: reason.rawValue) }
     }
+  }
+
+  /// Returns the entries whose disk is mounted, oldest first.
+  private func erasureCandidates() -> [ErasurePlan.Candidate] {
+    let disks = Self.disks(of: Set(dataOwners.values.map(\.trash)))
+    return Self.oldestFirst(Array(entries.values), clock.snapshot).compactMap { entry, age in
+      guard let owner = dataOwner(of: entry.resource), let disk = disks[owner.trash] else { return nil }
+      return ErasurePlan.Candidate(
+        uid: entry.uid, owner: ExactString(entry.resource.metadata.owner), bytes: entry.bytes ?? 0, age: age,
+        goesFirst: entry.isImage || entry.resource.kind == V1.Cell.kind, disk: disk)
+    }
+  }
+
+  /// Returns the file system of each folder that exists. Folders on the same one get equal values.
+  private static func disks(of folders: Set<String>) -> [String: ErasurePlan.Disk] {
+    var byDevice: [UInt64: ErasurePlan.Disk] = [:]
+    var byFolder: [String: ErasurePlan.Disk] = [:]
+    for folder in folders {
+      var status = stat()
+      guard stat(folder, &status) == 0, let space = DiskSpace(at: folder) else { continue }
+      let device = UInt64(status.st_dev)
+      let measured = ErasurePlan.Disk(device: device, totalBytes: space.totalBytes, missingBytes: space.missingBytes)
+      byFolder[folder] = byDevice[device] ?? measured
+      byDevice[device] = byFolder[folder]
+    }
+    return byFolder
   }
 
   private func isClaimed(_ entry: TrashEntry) -> Bool { claimDeadlines[entry.uid].map { $0 >= .now } ?? false }

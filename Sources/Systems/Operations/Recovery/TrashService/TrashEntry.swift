@@ -1,4 +1,3 @@
-import ContainersSchema
 import JSON
 import Model
 import System
@@ -34,9 +33,6 @@ struct TrashEntry: Sendable {
 
   var uid: String { resource.metadata.uid }
   var isImage: Bool { resource.kind == TrashedImages.kind }
-  /// The sort key for erasure when room is needed. Cells and images go first, because every rollout adds cells, which
-  /// must not push out a volume.
-  var erasureOrder: (Int, Timestamp) { (isImage || resource.kind == V1.Cell.kind ? 0 : 1, deletedAt) }
 
   var json: JSON {
     [

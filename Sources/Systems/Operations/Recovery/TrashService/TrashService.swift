@@ -141,7 +141,7 @@ public final class TrashService: Service, DataTrash, DataRetention {
     items: [JSON], unreachable: [String]
   ) {
     let request = ListRequest(owner: caller.listedOwner, id: id).json
-    var items: [JSON] = []
+    var items: [(item: JSON, order: Timestamp)] = []
     var unreachable: [String] = []
     for (node, _) in try await gateway.daemons() {
       guard
@@ -150,13 +150,17 @@ public final class TrashService: Service, DataTrash, DataRetention {
         unreachable.append(node ?? "")
         continue
       }
-      items += found.map { $0.with(["node": node.map(JSON.string)]) }
+      // A node knows the true order of its own items, so dates only decide between nodes.
+      var order = Timestamp(milliseconds: .min)
+      for item in found {
+        order = max(order, V1.Trash.Item(item).deletedAt)
+        items.append((item.with(["node": node.map(JSON.string)]), order))
+      }
     }
-    let visible = items.filter {
+    let visible = items.sorted { $0.order < $1.order }.map(\.item).filter {
       gateway.allows(.get, kind: V1.Trash.Item($0).kind, name: V1.Trash.Item($0).name, by: caller)
     }
-    let dated = visible.map { (item: $0, deletedAt: V1.Trash.Item($0).deletedAt) }
-    return (dated.sorted { $0.deletedAt < $1.deletedAt }.map(\.item), unreachable)
+    return (visible, unreachable)
   }
 
   /// Finds the item that the request names, authorizes `action` on it, and runs `body` while no other request may use

@@ -5,6 +5,7 @@ import json
 from cluster import clustered
 from holders import READERS, document, fill, has_all_data, start, trash
 from node import main, same, scenario, until
+from wall_clock import HOUR, WallClock
 
 NOTE = "aether run --rm -v {}:/srv -- sh -c 'echo {} >/srv/note'"
 READ = "aether run --rm -v {}:/srv -- cat /srv/note"
@@ -82,6 +83,20 @@ def purging_one_leaves_the_others(node):
     same(trash(node), ["volume/c"])
     node.sh("aether trash purge --all")
     same((trash(node), node.sh(READ.format("renamed"))), ([], "b"))
+
+
+@scenario
+def the_owner_who_holds_most_makes_room(node):
+    clock = WallClock(node)
+    node.start(clock.prefix, trash={"size": "1Mi"})
+    for owner, name, size in [("ada", "notes", "5K"), ("bob", "notes", "5K"), ("bob", "films", "2M")]:
+        node.sh(f"aether --owner {owner} run --rm -v {name}:/srv -- sh -c 'head -c {size} /dev/urandom >/srv/file'")
+        node.sh(f"aether --owner {owner} delete volume {name}")
+    node.kill()
+    clock.let_pass(2 * HOUR)
+    node.start(clock.prefix)
+    until(lambda: "films" not in node.sh("aether --owner bob trash list"))
+    node.sh("aether --owner ada trash restore volume/notes; aether --owner bob trash restore volume/notes")
 
 
 @clustered(workers=1)
