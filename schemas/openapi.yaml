@@ -179,14 +179,28 @@ paths:
       operationId: removeUser
       tags: [users]
       summary: "Remove a user and revoke all tokens and certificates"
-      description: "Requires the role `admin`. The user's resources are kept."
+      description: "Requires the role `admin`. The user's resources are kept. The name is refused, whoever issued its token, until it is added again."
       parameters:
         - {$ref: "#/components/parameters/User"}
+        - {name: stop, in: query, description: "Also stop the user's workloads, without deleting anything. This works for a user who was removed earlier, too.", schema: {type: boolean}}
       responses:
         "200":
           description: "The removed user"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RemovedUser"}}}
+  /v1/users/{name}/workloads:
+    get:
+      operationId: listUserWorkloads
+      tags: [users]
+      summary: "List what goes on acting with a user's permissions"
+      description: "Requires the role `admin`. The user may have been removed."
+      parameters:
+        - {$ref: "#/components/parameters/User"}
+      responses:
+        "200":
+          description: "The user's workloads, and those of their team that need an administrator whom the team lacks"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/UserWorkloadList"}}}
   /v1/users/{name}/team:
     put:
       operationId: setTeam
@@ -953,11 +967,37 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/User"}}
+        removed:
+          type: array
+          description: "The users who were removed and have not been added again"
+          items:
+            type: object
+            required: [name, removedAt]
+            properties:
+              name: {type: string}
+              removedAt: {type: string, format: date-time}
     RemovedUser:
       type: object
       required: [name]
       properties:
         name: {type: string}
+        workloads: {type: array, items: {$ref: "#/components/schemas/UserWorkload"}}
+    UserWorkloadList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/UserWorkload"}}
+    UserWorkload:
+      type: object
+      required: [owner, kind, name, stopped, stoppable, forbiddenFields]
+      properties:
+        owner: {type: string, description: "The user, or their team"}
+        kind: {type: string}
+        name: {type: string}
+        stopped: {type: boolean, description: "Whether its spec stops it"}
+        stoppable: {type: boolean, description: "Whether its kind can be stopped. Otherwise only deleting it ends it."}
+        forbiddenFields: {type: array, items: {type: string}, description: "The fields that need a permission on the node which the owner does not have"}
+        problem: {type: string, description: "Why this request could not stop it"}
     UserTokenRequest:
       type: object
       additionalProperties: false

@@ -134,6 +134,7 @@ export type AgentSpec = {
     /** Metadata from the client, for finding the sandbox. */ metadata?: Record<string, string>;
     /** Timeout in seconds given at creation. A request that wakes the sandbox sets this timeout again, but at least 300 seconds. */ timeout?: number;
     /** When the sandbox was last resumed. */ startedAt?: string;
+    /** When endsAt was set. The sandbox does not end before the time between the two has really passed. */ timeoutSetAt?: string;
     /** When the timeout expires. Applies only while the sandbox is running. */ endsAt?: string;
     /** State of the sandbox after the timeout. Default: deleted. */ onTimeout?: "deleted" | "hibernated" | "stopped";
     /** Wake the sandbox on requests from E2B's SDKs or to its ports. */ autoResume?: boolean;
@@ -1620,6 +1621,7 @@ export type RouteSpec = {
       /** Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them. */ headers?: Array<string>;
     };
   };
+  /** Stops serving the route. It keeps its host name. Removing the field serves it again. */ stopped?: boolean;
   /** How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection. */ timeout?: string | number;
   /** How long a started response, a WebSocket or a gRPC call may be idle. */ idleTimeout?: string | number;
 };
@@ -1826,6 +1828,7 @@ export type WireSpec = {
   };
   /** Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms. */ every?: string | number;
   /** The device, if the automaton runs on more than one. */ device?: string;
+  /** Disconnects the wire, so that it carries no values. Removing the field connects it again. */ stopped?: boolean;
   /** Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network]. */ allowLocal?: boolean;
 };
 export type Wire = Resource<WireSpec, Schemas["WireResourceStatus"]>;
@@ -2006,8 +2009,10 @@ export interface Schemas {
   QuotaChanges: Record<string, unknown>;
   UserRoles: { roles?: Schemas["Roles"] };
   User: { name: string; roles: Schemas["Roles"]; team?: Schemas["Team"]; access?: Schemas["AccessRules"]; createdAt: string; tokens: Array<{ id: string; createdAt: string; expiresAt: string }> };
-  UserList: { items: Array<Schemas["User"]> };
-  RemovedUser: { name: string };
+  UserList: { items: Array<Schemas["User"]>; removed?: Array<{ name: string; removedAt: string }> };
+  RemovedUser: { name: string; workloads?: Array<Schemas["UserWorkload"]> };
+  UserWorkloadList: { items: Array<Schemas["UserWorkload"]> };
+  UserWorkload: { owner: string; kind: string; name: string; stopped: boolean; stoppable: boolean; forbiddenFields: Array<string>; problem?: string };
   UserTokenRequest: { lifetimeSeconds?: number };
   IssuedToken: { token: string; id: string; expiresAt: string };
   RevokedTokens: { revoked: number };
@@ -2202,7 +2207,8 @@ export interface Operations {
   "GET /v1/connections": { answer: Schemas["OpenConnections"] };
   "DELETE /v1/connections/{id}": { params: { id: string }; answer: undefined };
   "PUT /v1/users/{name}": { params: { name: string }; json: Schemas["UserRoles"]; answer: Schemas["User"] };
-  "DELETE /v1/users/{name}": { params: { name: string }; answer: Schemas["RemovedUser"] };
+  "DELETE /v1/users/{name}": { params: { name: string }; query?: { stop?: boolean }; answer: Schemas["RemovedUser"] };
+  "GET /v1/users/{name}/workloads": { params: { name: string }; answer: Schemas["UserWorkloadList"] };
   "PUT /v1/users/{name}/team": { params: { name: string }; json: Schemas["UserTeam"]; answer: Schemas["User"] };
   "POST /v1/users/{name}/access": { params: { name: string }; json: Schemas["AccessRule"]; answer: Schemas["User"] };
   "PUT /v1/users/{name}/access": { params: { name: string }; json: Schemas["UserAccess"]; answer: Schemas["User"] };

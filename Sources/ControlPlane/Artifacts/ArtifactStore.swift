@@ -1,5 +1,7 @@
 @preconcurrency import Dispatch
 import Async
+import Clocks
+import Model
 import System
 import Bytes
 import Crypto
@@ -56,6 +58,7 @@ public actor ArtifactStore {
   /// In a cluster: brings an artifact that this store lacks.
   public nonisolated let source = Mutex<(@Sendable (_ digest: String, _ owner: String) async throws -> Void)?>(nil)
   let root: String
+  private let clock: ObservedClock
   private var uploads: [Key: OpenUpload] = [:]
   /// Fires when the next upload may have been idle for too long; `nil`: there is none.
   private var idleTimer: Task<Void, Never>?
@@ -70,7 +73,8 @@ public actor ArtifactStore {
   }
 
   /// - Parameter root: a folder for the store alone, created if missing.
-  public init(root: String, limits: Limits = Limits()) throws(ArtifactError) {
+  public init(root: String, limits: Limits = Limits(), clock: ObservedClock = ObservedClock()) throws(ArtifactError) {
+    self.clock = clock
     self.root = root
     self.limits = limits
     do throws(SystemError) { try Files.makeDirectories(root, mode: 0o700) } catch { throw .storage(error) }
@@ -241,8 +245,9 @@ public actor ArtifactStore {
   public func removeUnused(for seconds: Int64, except used: [(owner: String, digest: String)]) {
     let kept = Set(used.map { artifactPath($0.owner, $0.digest) })
     for folder in ((try? Files.names(in: root)) ?? []).map({ "\(root)/\($0)" }) {
-      for artifact in stored(in: folder) where artifact.usedAt / 1000 + seconds < Int64(time(nil)) {
-        if !kept.contains("\(folder)/\(artifact.digest)") { unlink("\(folder)/\(artifact.digest)") }
+      for artifact in stored(in: folder) where !kept.contains("\(folder)/\(artifact.digest)") {
+        let idleTime = clock.age(of: Timestamp(milliseconds: artifact.usedAt))
+        if idleTime > .seconds(seconds) { unlink("\(folder)/\(artifact.digest)") }
       }
     }
   }
@@ -255,9 +260,12 @@ public actor ArtifactStore {
     ((try? Files.names(in: folder)) ?? []).filter(Self.isDigest).compactMap { name in
       var status = stat()
       guard stat("\(folder)/\(name)", &status) == 0 else { return nil }
-      let usedAt = Int64(status.st_mtim.tv_sec) * 1000 + Int64(status.st_mtim.tv_nsec) / 1_000_000
-      return (name, Int(status.st_size), usedAt)
+      return (name, Int(status.st_size), Self.modificationDate(status).milliseconds)
     }
+  }
+
+  private static func modificationDate(_ status: stat) -> Timestamp {
+    Timestamp(milliseconds: Int64(status.st_mtim.tv_sec) * 1000 + Int64(status.st_mtim.tv_nsec) / 1_000_000)
   }
 
   func evict(in folder: String, keeping digest: String) {
@@ -272,18 +280,17 @@ public actor ArtifactStore {
 
   /// Deletes an owner's idle uploads.
   ///
-  /// - Returns: when the next one may expire, in seconds since 1970; `nil`: there is none.
-  private func expire(in folder: String) -> Int64? {
+  /// - Returns: the time until the next one may expire; `nil`: there is none.
+  private func expire(in folder: String) -> Duration? {
     guard let names = try? Files.names(in: "\(folder)/uploads") else { return nil }
-    let now = Int64(time(nil))
-    var next: Int64?
+    var next: Duration?
     for id in Set(names.map { String($0.prefix { $0 != "." }) }) {
       let key = Key(folder: folder, id: id)
       var status = stat()
       if stat(uploadPath(key), &status) == 0 {
-        let end = Int64(status.st_mtim.tv_sec) + limits.idleSeconds
-        if end > now {
-          next = min(next ?? end, end)
+        let left = .seconds(limits.idleSeconds) - clock.age(of: Self.modificationDate(status))
+        if left > .zero {
+          next = min(next ?? left, left)
           continue
         }
       }
@@ -296,14 +303,14 @@ public actor ArtifactStore {
   /// Deletes the idle uploads of all owners, and sets a timer for the next one that may expire.
   private func watchUploads() {
     idleTimer = nil
-    var next: Int64?
+    var next: Duration?
     for name in (try? Files.names(in: root)) ?? [] {
-      if let end = expire(in: "\(root)/\(name)") { next = min(next ?? end, end) }
+      if let left = expire(in: "\(root)/\(name)") { next = min(next ?? left, left) }
     }
     guard let next else { return }
-    let wait = max(1, next - Int64(time(nil)))
+    let wait = max(.seconds(1), next)
     idleTimer = Task { [weak self] in
-      do { try await Task.sleep(long: .seconds(wait)) } catch { return }
+      do { try await Task.sleep(long: wait) } catch { return }
       await self?.watchUploads()
     }
   }

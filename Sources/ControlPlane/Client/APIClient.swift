@@ -180,6 +180,12 @@ public struct APIClient: Sendable {
         .failedPrecondition,
         "\(server): the daemon's certificate is not valid for this address; add it to serverNames in the daemon's "
           + "configuration, or use an address in the certificate")
+    case .serverNotTrusted where error.hasExpiredCertificate || error.hasFutureCertificate:
+      let problem = error.hasExpiredCertificate ? "has expired" : "is not valid yet"
+      return APIError(
+        .failedPrecondition,
+        "\(server): the certificate of the daemon or its CA \(problem) by this host's clock, which shows "
+          + "\(Timestamp.now()); check the clocks of both hosts")
     case .serverNotTrusted:
       let signer = context.authorityIsText ? "the token's CA" : context.authority
       return APIError(

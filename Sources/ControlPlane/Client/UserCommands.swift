@@ -47,6 +47,7 @@ public enum UserCommands {
         _ = try await APIClient(arguments).call(
           "PUT", path(arguments), body: ["roles": .array(roles.map { .string($0) })])
         try Output.write("user \(arguments.operand("NAME") ?? "") changed\n")
+        try await warnAboutLostPermissions(arguments)
         return 0
       },
       team, allow, quota, show,
@@ -81,6 +82,9 @@ public enum UserCommands {
           }
         }
         try Output.write(answer, arguments, or: table.text)
+        if let removed = V1.UserList(answer).removed.map(\.name).nonEmpty, !arguments.flag("json") {
+          Output.error("removed, and refused until they are added again: \(removed.joined(separator: ", "))")
+        }
         return 0
       },
       Command(
@@ -93,24 +97,10 @@ public enum UserCommands {
         try Output.write("\(count) \(count == 1 ? "token" : "tokens") revoked\n")
         return 0
       },
-      Command(
-        "delete", "Delete a user, revoking their tokens, connections and derived credentials", aliases: ["remove"],
-        discussion: "The user's resources are kept. To list them: aether get cells --owner NAME", operands: [name]
-      ) { arguments in
-        let client = try APIClient(arguments)
-        let name = arguments.operand("NAME") ?? ""
-        _ = try await client.call("DELETE", path(arguments))
-        try Output.write("user \(name) removed\n")
-        if try await hasResources(name, client) {
-          Output.error(
-            "resources of \(name) stay: aether get all --owner \(name); aether delete KIND --all --owner \(name)")
-        }
-        return 0
-      },
-      ConnectionCommands.list, ConnectionCommands.end,
+      delete, workloads, ConnectionCommands.list, ConnectionCommands.end,
     ])
 
-  private static func hasResources(_ owner: String, _ client: APIClient) async throws -> Bool {
+  static func hasResources(_ owner: String, _ client: APIClient) async throws -> Bool {
     V1.Quotas(try await client.acting(for: owner).call("GET", "/v1/quota")).quotas[Quota.resources.name]?.used ?? 0 > 0
   }
 

@@ -256,6 +256,15 @@ extension Gateway {
     try await WorkloadStopper(store: store, writer: writer).start(resource)
   }
 
+  /// Refuses to start something new in a workload that needs permissions on the node which its owner has lost since.
+  public func requireOwnersRights(toRun key: ResourceKey) async throws {
+    guard !access.isAdministered(key.owner) else { return }
+    try await specAuthorizer.requireFormerRights(toEnter: key, by: access.caller(owning: key.owner))
+  }
+
+  /// Logs a warning for each removed user whose workloads are still active.
+  public func warnAboutRemovedUsers() async { await userWorkloads.warnAboutRemovedUsers() }
+
   /// Gives a ``PathLimit`` to the resources of users that an earlier version has stored without one.
   public func limitStoredPaths() async {
     let migration = PathLimitMigration(

@@ -1,3 +1,4 @@
+import Clocks
 import Control
 import HTTP
 import HTTPServer
@@ -41,6 +42,8 @@ public final class Gateway: Sendable {
   public let controller: Controller
   public let configuration: Configuration
   public let membership: Membership
+  /// Tells how much time has really passed since a date.
+  public let clock: ObservedClock
   public let services: [any Service]
   /// Authenticates callers and knows the users. gRPC services use it directly.
   public let access: Access
@@ -79,6 +82,7 @@ public final class Gateway: Sendable {
   public init(_ context: ServiceContext, controller: Controller, access: Access, configuration: Configuration) {
     services = context.services
     membership = context.membership
+    clock = context.clock
     kinds = KindRegistry(services.flatMap { type(of: $0).kinds.map(\.definition) })
     store = context.store
     userFolders = context.userFolders
@@ -189,10 +193,16 @@ public final class Gateway: Sendable {
   /// The routes for users, teams and certificates.
   var accountRoutes: [Route] {
     let validator = UserValidator(accounts: access.accounts, authorizer: authorizer)
-    let users = UserRoutes(access: access, validator: validator)
+    let users = UserRoutes(access: access, validator: validator, workloads: userWorkloads)
     let teams = TeamRoutes(users: access.users, kinds: kinds, validator: validator)
     let identities = IdentityRoutes(access: access, validator: validator)
     return users.all + teams.all + identities.all
+  }
+
+  var userWorkloads: UserWorkloads {
+    UserWorkloads(
+      store: store, kinds: kinds, catalog: WorkloadCatalog(workloads, kinds: kinds), access: access,
+      specAuthorizer: specAuthorizer, writer: writer)
   }
 
   private var inspectionRoutes: [Route] {

@@ -165,8 +165,8 @@ public struct CertificateAuthority: Sendable {
         altNames: [.uri(id.description)],
         // Go counts the certificates that lead from here to later keys of this authority.
         role: .authority(pathLength: EarlierAuthority.countMax),
-        notBefore: now.adding(.zero - lifetimes.clockSkew),
-        notAfter: now.adding(lifetimes.authority)
+        // Clients keep copies of this certificate, which must stay valid if it was made while the clock was ahead.
+        notBefore: UnixTime(0), notAfter: now.adding(lifetimes.authority)
       ).selfSigned(by: key)
     }
   }

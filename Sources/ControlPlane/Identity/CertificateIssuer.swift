@@ -29,6 +29,7 @@ public final class CertificateIssuer: Sendable {
   private let names: PKIDirectory.Names
   private let lifetimes: CertificateAuthority.Lifetimes
   private let clock: @Sendable () -> UnixTime
+  private let retention: ExpiredRetention
   private let state: Mutex<State>
   private let known = Mutex<[[UInt8]: Known]>([:])
   /// Changes are made one after the other on this queue, since writing blocks.
@@ -42,11 +43,12 @@ public final class CertificateIssuer: Sendable {
   public init(
     root: String, names: PKIDirectory.Names = PKIDirectory.Names(),
     lifetimes: CertificateAuthority.Lifetimes = CertificateAuthority.Lifetimes(), further: [FurtherAuthority] = [],
-    clock: @escaping @Sendable () -> UnixTime = { .now() }
+    retention: ExpiredRetention = ExpiredRetention(), clock: @escaping @Sendable () -> UnixTime = { .now() }
   ) throws(IdentityError) {
     self.root = root
     self.names = names
     self.lifetimes = lifetimes
+    self.retention = retention
     self.clock = clock
     let now = clock()
     let directory = try PKIDirectory.ensure(
@@ -108,7 +110,9 @@ public final class CertificateIssuer: Sendable {
       let certificate = try directory.authority.issue(
         identity, for: request.publicKey, names: names, lifetime: lifetime, form: form, now: now)
       let holder = try identity.spiffeID(in: trustDomain).holder
-      try change { (list) throws(IdentityError) in try list.add(certificate, holder: holder, now: now) }
+      try change { (list) throws(IdentityError) in
+        try list.add(certificate, holder: holder, now: now, retention: retention)
+      }
       return certificate
     }
   }
@@ -132,8 +136,9 @@ public final class CertificateIssuer: Sendable {
 
   /// Revokes all certificates of a holder, if there are any.
   public func revoke(holder: String) async throws(IdentityError) -> Int {
-    guard issued.contains(where: { $0.holder == holder }) else { return 0 }
-    return try await revoke(holder)
+    try await serially { [self] () throws(IdentityError) in
+      try change { (list) throws(IdentityError) in list.revoke(holder: holder, now: clock()) ?? 0 }
+    }
   }
 
   /// Renews the daemon's certificates that are about to expire, or those of `rotation`, and reads the files of further

@@ -87,7 +87,7 @@ public struct ClaimsPolicy: Sendable, Equatable {
     }
     guard let expiresAt = claims.expiresAt else { throw .claimRejected(claim: "exp", reason: "is required") }
     guard now < expiresAt.adding(leeway) else {
-      throw .expired(at: expiresAt)
+      throw .expired(at: expiresAt, now: now)
     }
     if let notBefore = claims.notBefore, now.adding(leeway) < notBefore {
       throw .claimRejected(claim: "nbf", reason: "the token is not valid before \(notBefore)")

@@ -68,7 +68,7 @@ extension CertificateAuthority {
       try CertificateTemplate(
         subject: next.certificate.subject, altNames: next.certificate.altNames,
         // Some verifiers count self-issued certificates all the same.
-        role: .authority(pathLength: EarlierAuthority.countMax), notBefore: next.certificate.notBefore,
+        role: .authority(pathLength: EarlierAuthority.countMax), notBefore: now.adding(.zero - lifetimes.clockSkew),
         notAfter: min(certificate.notAfter, next.certificate.notAfter)
       ).issued(for: key.publicKey, by: certificate, key: self.key)
     }

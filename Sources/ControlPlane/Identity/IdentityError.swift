@@ -60,8 +60,8 @@ extension IdentityError: CustomStringConvertible {
 
   private static let expiry = "the token expired at "
 
-  static func expired(at time: some CustomStringConvertible) -> Self {
-    .claimRejected(claim: "exp", reason: expiry + time.description)
+  static func expired(at time: UnixTime, now: UnixTime) -> Self {
+    .claimRejected(claim: "exp", reason: "\(expiry)\(time); the daemon's clock shows \(now)")
   }
 
   public var isExpiry: Bool {

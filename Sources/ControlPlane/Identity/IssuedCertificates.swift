@@ -8,8 +8,6 @@ import JSON
 public struct IssuedCertificates: Sendable, Equatable {
   public static let countMax = 200_000
   static let format: Int64 = 1
-  /// How long expired certificates are kept: until then a temporarily wrong clock does no harm.
-  static let keptAfterExpiry = Duration.seconds(30 * 86_400)
   /// For certificates of others: the end of the year 9999, the latest time in a certificate.
   static let unknownExpiry = UnixTime(253_402_300_799)
 
@@ -37,10 +35,9 @@ public struct IssuedCertificates: Sendable, Equatable {
   public func revocation(of serial: String) -> UnixTime? { bySerial[serial]?.revokedAt }
 
   mutating func add(
-    _ certificate: Certificate, holder: String, now: UnixTime
+    _ certificate: Certificate, holder: String, now: UnixTime, retention: ExpiredRetention
   ) throws(IdentityError) {
-    let limit = now.adding(.zero - IssuedCertificates.keptAfterExpiry)
-    bySerial = bySerial.filter { $0.value.expiresAt >= limit }
+    bySerial = bySerial.filter { !retention.isOver(forExpiry: $0.value.expiresAt, now: now) }
     guard bySerial.count < IssuedCertificates.countMax else {
       throw .invalidArgument(
         field: "name",
@@ -51,14 +48,22 @@ public struct IssuedCertificates: Sendable, Equatable {
       serial: certificate.serialHex, holder: holder, createdAt: now, expiresAt: certificate.notAfter)
   }
 
-  /// Revokes the valid certificates of a holder, or one certificate.
+  /// Revokes all certificates of a holder. That includes expired ones, which a corrected clock could make valid again.
+  ///
+  /// - Returns: how many of them were valid, or `nil` if the holder had none to revoke.
+  mutating func revoke(holder: String, now: UnixTime) -> Int? {
+    let held = bySerial.values.filter { $0.holder == holder && $0.revokedAt == nil }
+    guard !holder.isEmpty, !held.isEmpty else { return nil }
+    for entry in held { bySerial[entry.serial]?.revokedAt = now }
+    return held.count { $0.expiresAt >= now }
+  }
+
+  /// Revokes the certificates of a holder, or one certificate.
   ///
   /// - Parameter text: the holder, or a serial number (``serial(_:)``), which may be one that another authority issued.
   /// - Returns: how many were revoked.
   mutating func revoke(_ text: String, now: UnixTime) throws(IdentityError) -> Int {
-    let held = valid(at: now).filter { $0.holder == text && !text.isEmpty }
-    for entry in held { bySerial[entry.serial]?.revokedAt = now }
-    if !held.isEmpty { return held.count }
+    if let count = revoke(holder: text, now: now) { return count }
     guard let serial = IssuedCertificates.serial(text) else { throw .noCertificate(text) }
     if bySerial[serial]?.revokedAt != nil { return 0 }
     var entry =

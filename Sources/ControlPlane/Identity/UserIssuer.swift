@@ -16,13 +16,16 @@ public final class UserIssuer: Sendable {
   private let key: PrivateKey
   private let webKey: JSONWebKey
   private let path: String
+  private let retention: ExpiredRetention
   private let authority: Mutex<Certificate>
   private let list: Mutex<UserList>
   /// Changes are written one after the other on this queue, since writing blocks.
   private let writing = DispatchQueue(label: "aether.users")
 
   /// Loads the files `users.key` and `users.json`, or creates the key.
-  public static func open(_ directory: String, authority: Certificate) throws(IdentityError) -> UserIssuer {
+  public static func open(
+    _ directory: String, authority: Certificate, retention: ExpiredRetention = ExpiredRetention()
+  ) throws(IdentityError) -> UserIssuer {
     try wrapping { () throws(CryptoError) in try ProtectedFile.makeDirectory(directory, mode: 0o700) }
     let lock = try DirectoryLock(directory)
     defer { _ = lock }
@@ -34,7 +37,7 @@ public final class UserIssuer: Sendable {
       return key
     }
     let path = "\(directory)/users.json"
-    return try UserIssuer(key: key, path: path, authority: authority, list: read(path))
+    return try UserIssuer(key: key, path: path, authority: authority, list: read(path), retention: retention)
   }
 
   private static func read(_ path: String) throws(IdentityError) -> UserList {
@@ -50,7 +53,10 @@ public final class UserIssuer: Sendable {
     return list
   }
 
-  private init(key: PrivateKey, path: String, authority: Certificate, list: UserList) throws(IdentityError) {
+  private init(
+    key: PrivateKey, path: String, authority: Certificate, list: UserList, retention: ExpiredRetention
+  ) throws(IdentityError) {
+    self.retention = retention
     self.key = key
     self.path = path
     self.authority = Mutex(authority)
@@ -83,6 +89,9 @@ public final class UserIssuer: Sendable {
   public func user(named name: String) -> UserList.User? {
     UserList.isName(name) ? list.withLock { try? $0.user(name) } : nil
   }
+
+  public func removedUser(named name: String) -> RemovedUser? { list.withLock { $0.removedUser(name) } }
+  public var removedUsers: [RemovedUser] { list.withLock { $0.removedUsers } }
 
   public func user(withTenure tenure: String) -> UserList.User? { list.withLock { $0.user(withTenure: tenure) } }
 
@@ -141,7 +150,9 @@ public final class UserIssuer: Sendable {
       (Self.authorityClaim, .string(Base64.encode(authority.withLock { $0.der }))),
     ])
     let token = try CompactJWS.sign(claims, with: key, keyID: webKey.keyID)
-    try await change { (list) throws(IdentityError) in try list.issue(entry, to: name, now: now) }
+    try await change { [retention] (list) throws(IdentityError) in
+      try list.issue(entry, to: name, now: now, retention: retention)
+    }
     return (token, entry)
   }
 }

@@ -43,6 +43,7 @@ public struct UserList: Sendable, Equatable {
   }
 
   private var byName: [String: User] = [:]
+  private var removedByName: [String: RemovedUser] = [:]
   /// By owner, which may be a team; as in the configuration.
   private var quotas: [String: JSONObject] = [:]
 
@@ -53,6 +54,11 @@ public struct UserList: Sendable, Equatable {
 
   /// Sorted by name.
   public var users: [User] { byName.values.sorted { $0.name < $1.name } }
+
+  /// The users who were removed and have not been added again, sorted by name.
+  public var removedUsers: [RemovedUser] { removedByName.values.sorted { $0.name < $1.name } }
+
+  public func removedUser(_ name: String) -> RemovedUser? { Self.isName(name) ? removedByName[name] : nil }
 
   public func user(_ name: String) throws(IdentityError) -> User {
     guard let user = byName[name] else { throw .noUser(name) }
@@ -86,6 +92,8 @@ public struct UserList: Sendable, Equatable {
       throw .invalidArgument(field: "name", reason: "the maximum of \(UserList.usersMax) users is reached")
     }
     byName[name] = User(name: name, roles: roles, createdAt: now)
+    // The workloads that the name has left behind may have permissions that the new roles do not give.
+    if removedByName.removeValue(forKey: name) != nil { byName[name]?.demotedAt = now }
     endTenure(of: name)
   }
 
@@ -140,17 +148,20 @@ public struct UserList: Sendable, Equatable {
     quotas[owner] = changed.isEmpty ? nil : changed
   }
 
-  public mutating func remove(_ name: String) throws(IdentityError) {
-    _ = try user(name)
+  /// Removes a user, and remembers that until the name is added again.
+  public mutating func remove(_ name: String, now: UnixTime = .now()) throws(IdentityError) {
+    let team = try user(name).team
     endTenure(of: name)
     byName[name] = nil
+    removedByName[name] = RemovedUser(name: name, removedAt: now, team: team)
   }
 
-  /// Adds a new token of a user. Tokens that expired more than a month ago are removed; until then a temporarily wrong
-  /// clock does no harm.
-  public mutating func issue(_ token: Token, to name: String, now: UnixTime) throws(IdentityError) {
+  /// Adds a new token of a user, and forgets those of their tokens that expired long ago.
+  public mutating func issue(
+    _ token: Token, to name: String, now: UnixTime, retention: ExpiredRetention
+  ) throws(IdentityError) {
     var user = try user(name)
-    user.tokens.removeAll { $0.expiresAt.adding(.seconds(30 * 86_400)) < now }
+    user.tokens.removeAll { retention.isOver(forExpiry: $0.expiresAt, now: now) }
     guard user.tokens.count < UserList.tokensMax else {
       throw .invalidArgument(field: "name", reason: "\(name) has \(UserList.tokensMax) tokens; revoke some first")
     }
@@ -201,6 +212,7 @@ extension UserList {
             "demotedAt": user.demotedAt.map(time),
           ])
         }),
+      "removed": .array(removedUsers.map(\.stored)),
       "endings": .object(
         JSONObject(uniqueMembers: endings.sorted { $0.key < $1.key }.map { .init($0.key, .integer($0.value)) })),
       "quotas": .object(
@@ -231,6 +243,10 @@ extension UserList {
         user.tokens.append(Token(id: id, createdAt: UnixTime(createdAt), expiresAt: UnixTime(expiresAt)))
       }
       byName[name] = user
+    }
+    for item in json["removed"]?.arrayValue ?? [] {
+      let removed = try RemovedUser(stored: item)
+      removedByName[removed.name] = removed
     }
     for ending in json["endings"]?.objectValue?.members ?? [] { endings[ending.name] = ending.value.integerValue }
     for owner in json["quotas"]?.objectValue?.members ?? [] { quotas[owner.name] = owner.value.objectValue }

@@ -75,6 +75,10 @@ public struct KindDefinition: Sendable {
   public var holdsData = false
   /// Whether resources of the kind only serve others, as volumes and networks do. They are not pruned while in use.
   public var servesWorkloads = false
+  /// Whether resources of the kind only hold data or settings, and do nothing by themselves.
+  public var isPassive = false
+  /// The flag in `spec` that stops a resource without losing data, if the schema has it. It may be an alias.
+  public var stopFlag = "stopped"
   /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.
   public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
   /// Returns the directories and files of the node that a resource can write to. It is `nil` if the kind has none.
@@ -114,6 +118,29 @@ public struct KindDefinition: Sendable {
     var spec = spec
     for alias in aliases { spec = try alias.resolved(in: spec) }
     return spec
+  }
+
+  /// Returns a spec with the ``stopFlag`` set, or `nil` if the kind has no such flag.
+  public func stopping(_ spec: JSON) -> JSON? {
+    guard schemaJSON["properties"]?[stopFlag] != nil, var stopped = spec.objectValue,
+      let fields = try? resolvingAliases(in: .object([stopFlag: true])).objectValue
+    else { return nil }
+    for field in fields.members { stopped[field.name] = field.value }
+    return .object(stopped)
+  }
+
+  /// Returns the definition as that of a kind that ``isPassive``.
+  public func passive() -> KindDefinition {
+    var definition = self
+    definition.isPassive = true
+    return definition
+  }
+
+  /// Returns the definition with another ``stopFlag``.
+  public func stopped(by flag: String) -> KindDefinition {
+    var definition = self
+    definition.stopFlag = flag
+    return definition
   }
 
   /// Validates a resource that a client sent.

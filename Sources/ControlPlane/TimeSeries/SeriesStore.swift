@@ -103,7 +103,7 @@ public actor SeriesStore {
     sizes.merge(changed) { $1 }
     let share = share
     // A quarter at a time, so that trimming is rare.
-    for (series, size) in changed where size > share { try trim(series, to: share / 4 * 3, before: nil) }
+    for (series, size) in changed where size > share { try trim(series, to: share / 4 * 3) }
   }
 
   /// Returns the newest `limit` records of a period, in the order of their cursors.
@@ -142,29 +142,35 @@ public actor SeriesStore {
     return try number.i64()
   }
 
-  public func remove(_ series: SeriesKey) throws { try trim(series.bytes, to: 0, before: nil) }
+  public func remove(_ series: SeriesKey) throws { try trim(series.bytes, to: 0) }
 
-  /// Removes the records that are too old, and those that exceed a share that has shrunk.
-  public func sweep(now: Timestamp, ageMax: @Sendable (SeriesKey) -> Duration) async throws {
+  /// Removes the records that have expired, and those that exceed a share that has shrunk.
+  ///
+  /// - Parameter hasExpired: Returns whether a record with that date is too old for its series.
+  public func sweep(hasExpired: @Sendable (SeriesKey, Timestamp) -> Bool) async throws {
     for series in series {
-      try trim(series.bytes, to: share, before: now + (.zero - ageMax(series)))
+      // Where cursors are dates, the records from a clock that was ahead stay at the end however old they are.
+      try trim(series.bytes, to: .max, fromEnd: true) { hasExpired(series, $0) }
+      try trim(series.bytes, to: share) { hasExpired(series, $0) }
       await Task.yield()
     }
   }
 
-  /// Deletes the oldest records of a series until it has at most `limit` bytes and does not begin earlier than
-  /// `before`.
-  private func trim(_ series: [UInt8], to limit: Int, before: Timestamp?) throws {
+  /// Deletes records from one end of a series until it has at most `limit` bytes and the next one has not expired.
+  private func trim(
+    _ series: [UInt8], to limit: Int, fromEnd: Bool = false, hasExpired: (Timestamp) -> Bool = { _ in false }
+  ) throws {
     guard let store = opened, var size = sizes[series] else { return }
     var batch = WriteBatch(store.database)
-    var cursor = try Cursor(store.database, store.records, from: series, to: series + [0xFF], fillsCache: false)
+    var cursor = try Cursor(
+      store.database, store.records, from: series, to: series + [0xFF], isBackward: fromEnd, fillsCache: false)
     var keepsAny = false
     while cursor.next() {
       let key = cursor.key
       let value = cursor.value
       var reader = ByteReader(value)
       let at = Timestamp(milliseconds: try reader.i64())
-      keepsAny = size <= limit && at >= before ?? at
+      keepsAny = size <= limit && !hasExpired(at)
       if keepsAny { break }
       batch.delete(store.records, key)
       size -= key.count + value.count

@@ -52,6 +52,12 @@ public struct HTTPClientError: Error, Sendable, Equatable, CustomStringConvertib
   /// Whether the certificate is trusted, but not valid for that host. libcurl has no code for this.
   public var isForAnotherHost: Bool { kind == .serverNotTrusted && message.contains("subject name") }
 
+  /// Whether a certificate of the server has expired by this host's clock.
+  public var hasExpiredCertificate: Bool { kind == .serverNotTrusted && message.contains("has expired") }
+
+  /// Whether a certificate of the server is not valid yet by this host's clock.
+  public var hasFutureCertificate: Bool { kind == .serverNotTrusted && message.contains("not yet valid") }
+
   /// Whether the same request may succeed later without a change on this side.
   public var isTransient: Bool {
     switch kind {

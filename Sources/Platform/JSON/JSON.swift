@@ -23,13 +23,28 @@ public struct JSONObject: Sendable {
     }
   }
 
+  /// Up to this many members, searching for each name is faster than hashing it. Beyond, its quadratic cost would show.
+  private static let searchedCountMax = 32
+
   public private(set) var members: [Member] = []
 
   public init() {}
 
   /// - Parameter members: a later member replaces an earlier one with the same name.
   public init(_ members: [(String, JSON)]) {
-    for (name, value) in members { self[name] = value }
+    guard members.count > Self.searchedCountMax else {
+      for (name, value) in members { self[name] = value }
+      return
+    }
+    var positions = [String: Int](minimumCapacity: members.count)
+    for (name, value) in members {
+      if let position = positions[name] {
+        self.members[position].value = value
+      } else {
+        positions[name] = self.members.count
+        appendUnique(name, value)
+      }
+    }
   }
 
   /// - Parameter members: members with unique names, which is not checked; for decoding an encoded `JSONObject`.

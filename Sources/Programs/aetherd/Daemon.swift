@@ -56,7 +56,8 @@ enum Daemon {
       observing.cancel()
       clock.save()
     }
-    let certificates = try certificates(configuration)
+    let retention = ExpiredRetention { clock.age(of: Timestamp($0)) }
+    let certificates = try certificates(configuration, retention: retention)
     let development = try configuration.usesDevelopmentIssuer ? DevelopmentIssuer.open(configuration.paths.issuer) : nil
     if development != nil {
       logger.warning(
@@ -65,7 +66,7 @@ enum Daemon {
     let access = try Access(
       configuration.tokens,
       users: try UserIssuer.open(
-        configuration.paths.issuer, authority: certificates.directory.authority.certificate),
+        configuration.paths.issuer, authority: certificates.directory.authority.certificate, retention: retention),
       certificates: certificates, development: development, identity: configuration.identity)
 
     var options = StoreOptions()
@@ -133,9 +134,12 @@ enum Daemon {
     for service in context.services { service.ready() }
     ServiceManager.notify("READY=1")
 
-    let limiting = Task { await gateway.limitStoredPaths() }
+    let limiting = Task {
+      await gateway.limitStoredPaths()
+      await gateway.warnAboutRemovedUsers()
+    }
     let renewal = Task {
-      await access.keepCertificatesValid { result in
+      await access.keepCertificatesValid(by: clock) { result in
         switch result {
         case .success(let names): logger.info("renewed certificates", ["names": .string(names.joined(separator: " "))])
         case .failure(let error): logger.error("cannot renew certificates", ["error": .init(error)])
@@ -215,7 +219,9 @@ enum Daemon {
     }
   }
 
-  private static func certificates(_ configuration: Configuration) throws -> CertificateIssuer {
+  private static func certificates(
+    _ configuration: Configuration, retention: ExpiredRetention
+  ) throws -> CertificateIssuer {
     let address = try configuration.listenAddress()
     var names = PKIDirectory.Names(trustDomain: configuration.trustDomain)
     names.serverNames += configuration.serverNames.compactMap(ServerNames.name)
@@ -233,7 +239,8 @@ enum Daemon {
     }
     names.serverNames = names.serverNames.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     return try CertificateIssuer(
-      root: configuration.paths.state, names: names, further: configuration.authorities.map { try $0.read() })
+      root: configuration.paths.state, names: names, further: configuration.authorities.map { try $0.read() },
+      retention: retention)
   }
 
   private static func gatewayConfiguration(_ configuration: Configuration) -> Gateway.Configuration {

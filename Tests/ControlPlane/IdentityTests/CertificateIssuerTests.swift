@@ -57,6 +57,24 @@ func request(_ key: PrivateKey) throws -> CertificateRequest {
     }
   }
 
+  @Test func revocationsOutlastAClockThatWasAhead() async throws {
+    try await withTemporaryDirectory { root in
+      let clock = MovedClock()
+      let issuer = try CertificateIssuer(root: root, clock: { clock.now })
+      let key = try PrivateKey.generate(.p256)
+      let revokedBefore = try await issuer.issue(.client("ada"), for: request(key))
+      let revokedMeanwhile = try await issuer.issue(.client("bob"), for: request(key))
+      _ = try await issuer.revoke(holder: "ada")
+      clock.advance(by: day * 400)
+      _ = try await issuer.issue(.client("eve"), for: request(key))
+      _ = try await issuer.revoke(holder: "bob")
+      clock.advance(by: day * -400)
+      for certificate in [revokedBefore, revokedMeanwhile] {
+        #expect(reason(issuer, certificate)?.contains("revoked") == true)
+      }
+    }
+  }
+
   @Test func certificatesIdentifyUntilTheyExpireOrAreRevoked() async throws {
     try await withTemporaryDirectory { root in
       let clock = MovedClock()
@@ -215,14 +233,15 @@ func request(_ key: PrivateKey) throws -> CertificateRequest {
     var list = IssuedCertificates()
     let now = UnixTime.now()
     let certificate = try OtherAuthority().issue([], to: day * 2)
-    try list.add(certificate, holder: "ada", now: now)
+    let retention = ExpiredRetention { _ in .seconds(31 * 86_400) }
+    try list.add(certificate, holder: "ada", now: now, retention: retention)
     let counts = [try list.revoke("0x01", now: now), try list.revoke("0x0001", now: now)]
     #expect(counts == [1, 0])
     #expect(list.revocation(of: "01") == now)
     #expect(try IssuedCertificates(list.json) == list)
     // Expired ones are forgotten after a month, those of others never.
     let later = now.adding(day * 33)
-    try list.add(OtherAuthority(now: later).issue([], now: later), holder: "eve", now: later)
+    try list.add(OtherAuthority(now: later).issue([], now: later), holder: "eve", now: later, retention: retention)
     #expect(list.valid(at: now).map(\.holder) == ["eve"] && list.revocation(of: "01") == now)
     for (text, serial) in [
       ("ada", nil), ("abcdef", nil), ("0xAda", "0ada"), ("7F:00:11:22:33:44:55:66", "7f00112233445566"),

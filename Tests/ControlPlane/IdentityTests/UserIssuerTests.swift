@@ -68,6 +68,18 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true]) func expiredTokensAreForgottenOnlyAfterTimeHasPassed(_ hasPassed: Bool) async throws {
+    try await withTemporaryDirectory { directory in
+      let month = Duration.seconds(31 * 86_400)
+      let retention = ExpiredRetention { _ in hasPassed ? month : .zero }
+      let issuer = try UserIssuer.open(directory, authority: Self.authority.get(), retention: retention)
+      try await issuer.change { (list) throws(IdentityError) in try list.add("ada", roles: [], now: .now()) }
+      _ = try await issuer.issue(to: "ada", lifetime: .seconds(60))
+      _ = try await issuer.issue(to: "ada", lifetime: .seconds(60), now: UnixTime.now().adding(month))
+      #expect(issuer.user(named: "ada")?.tokens.count == (hasPassed ? 1 : 2))
+    }
+  }
+
   @Test func tokensAreNotKeptAndNameTheAuthority() async throws {
     try await withTemporaryDirectory { directory in
       let issuer = try UserIssuer.open(directory, authority: Self.authority.get())

@@ -196,7 +196,7 @@ def users_of_another_issuer_and_of_certificates(node):
         rest(watch)
         assert not works(url), ending
 
-    node.sh("aether pki issue zoe --to zoe")
+    node.sh("aether user add zoe; aether pki issue zoe --to zoe")
     url = requests.post(
         f"https://127.0.0.1:{node.port}/v1/agents/scout/ports",
         json={"port": 8000},

@@ -2,6 +2,13 @@ import JSON
 import Testing
 
 @Suite struct JSONTests {
+  @Test(arguments: [3, 100_000]) func aLaterMemberReplacesAnEarlierOneInItsPlace(_ count: Int) {
+    let names = (0..<count).map { "n\($0)" }
+    let object = JSONObject(names.map { ($0, JSON.null) } + [("n1", true)])
+    #expect(object.names == names)
+    #expect(object["n1"] == true)
+  }
+
   @Test(arguments: [
     "9223372036854775809", "9007199254740993.0", "-9007199254740993.000", "9007199254740993e0", "9.007199254740993E+15",
     "0.9007199254740993e16", "9007199254740992.5", "99999999999999999999", String(repeating: "1", count: 400),

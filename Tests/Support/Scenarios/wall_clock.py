@@ -1,8 +1,8 @@
 """A wall clock for one daemon, which a scenario can set while the daemon runs. The host's own clock stays as it is.
 
-    clock = WallClock(node)
-    node.start(clock.prefix)
-    clock.shift(30 * DAY)
+clock = WallClock(node)
+node.start(clock.prefix)
+clock.shift(30 * DAY)
 """
 
 import json

@@ -2,7 +2,7 @@ import plus from "bootstrap-icons/svg/plus-lg.svg";
 import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
-import { go, href } from "@/data/route";
+import { href } from "@/data/route";
 import {
   Age,
   ageOrder,
@@ -21,6 +21,7 @@ import {
 } from "@/ui";
 import { useDialog } from "./forms";
 import { Quotas } from "./Quotas";
+import { RemoveUser } from "./RemoveUser";
 import {
   AddRule,
   AddUser,
@@ -100,14 +101,6 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
   const { name, tokens, access = [] } = user;
   const { dialog, open, close, confirm } = useDialog(reload);
   const base = path`/v1/users/${name}`;
-  const remove = () =>
-    confirm(
-      "Remove",
-      name,
-      "Its tokens and certificates are revoked. Its resources stay.",
-      ["user", "remove", name],
-      () => client.request("DELETE", base).then(() => go("users")),
-    );
   const revoke = (id?: string) =>
     confirm(
       "Revoke",
@@ -153,7 +146,7 @@ function UserPage({ user, reload }: { user: User; reload: () => void }) {
     <>
       <Button onClick={() => open(<ChangeRoles user={user} onClose={close} />)}>Roles</Button>
       <Button onClick={() => open(<ChangeTeam user={user} onClose={close} />)}>Team</Button>
-      <Button onClick={remove}>Remove user</Button>
+      <Button onClick={() => open(<RemoveUser user={user} onClose={close} />)}>Remove user</Button>
     </>
   );
   const tokenActions = (

@@ -287,12 +287,7 @@ extension E2BAPI {
 extension JSON {
   /// With the members of another object in place of its own.
   func merging(_ other: JSON) -> JSON {
-    var members = objectValue?.members ?? []
-    // An object finds a member by searching, which would cost the square of their number here.
-    let positions = Dictionary(zip(members.map(\.name), members.indices)) { first, _ in first }
-    for member in other.objectValue?.members ?? [] {
-      if let position = positions[member.name] { members[position] = member } else { members.append(member) }
-    }
-    return .object(JSONObject(uniqueMembers: members))
+    let members = (objectValue?.members ?? []) + (other.objectValue?.members ?? [])
+    return .object(JSONObject(members.map { ($0.name, $0.value) }))
   }
 }

@@ -1,3 +1,4 @@
+import Clocks
 import Control
 import Crypto
 import Identity
@@ -33,15 +34,18 @@ extension Access {
     files.share("issuer/users.key", "issuer/development-issuer.key", reload: nil)
   }
 
-  /// Renews certificates in time, until the task is cancelled.
+  /// Renews certificates in time, and at once when the wall clock has been set, until the task is cancelled.
   ///
   /// - Parameter report: called after each renewal and each failure.
-  public func keepCertificatesValid(_ report: (Result<[String], APIError>) -> Void) async {
+  public func keepCertificatesValid(by clock: ObservedClock, _ report: (Result<[String], APIError>) -> Void) async {
+    var handledJumps = 0
     while true {
-      // Looked at every hour, since the clock may be set; an identity that somebody else renews, every minute.
+      // An identity that somebody else renews is read again every minute.
       let left = Duration.seconds(certificates.directory.renewalDue.seconds - UnixTime.now().seconds)
       let pause = min(Access.renewalIntervalMax, max(Access.renewalIntervalMin, tls.identity == nil ? left : .zero))
-      do { try await Task.sleep(for: pause) } catch { return }
+      await clock.jumpCount.wait(atMost: pause) { [handledJumps] in $0 != handledJumps }
+      if Task.isCancelled { return }
+      handledJumps = clock.jumpCount.value
       do {
         let renewed = try await renewCertificates()
         if !renewed.isEmpty { report(.success(renewed)) }

@@ -117,6 +117,7 @@ public struct Access: Sendable {
   /// The holder of a valid token.
   func caller(_ name: String, _ roles: Set<String>, of issuer: String, expiresAt: Timestamp) throws(APIError) -> Caller
   {
+    try refuseRemoved(name)
     let isOwn = [UserIssuer.issuerName, DevelopmentIssuer.issuerName].contains(issuer)
     if !isOwn, !namesAreAccounts {
       try checkName(
@@ -142,6 +143,7 @@ public struct Access: Sendable {
     do { holder = try certificates.holder(der: der) } catch {
       throw APIError(error.isRefusal ? .unauthenticated : .unavailable, error.description)
     }
+    try refuseRemoved(holder.name)
     // As for tokens, roles of the daemon's own users are looked up now.
     let roles = holder.roles ?? users.roles(named: holder.name)
     try checkName(
@@ -195,7 +197,7 @@ extension Access.Settings {
 }
 
 extension Timestamp {
-  init(_ time: UnixTime) {
+  public init(_ time: UnixTime) {
     let (milliseconds, overflow) = time.seconds.multipliedReportingOverflow(by: 1000)
     self.init(milliseconds: overflow ? (time.seconds < 0 ? .min : .max) : milliseconds)
   }

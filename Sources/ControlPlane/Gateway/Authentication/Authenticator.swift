@@ -70,7 +70,11 @@ final class Authenticator: Sendable {
     if case .workload(let owner) = context[Admission.self] {
       return Caller(user: owner, expiresAt: .now() + Self.workloadLifetime)
     }
-    if case .session(let identify) = context[Admission.self] { return try identify() }
+    if case .session(let identify) = context[Admission.self] {
+      let caller = try identify()
+      try access.refuseRemoved(caller.account)
+      return caller
+    }
     if let peer = context.localAccount(request) { return try access.authenticate(local: peer) }
     if context.usesCertificate(request), let certificate = context.peer.certificate {
       try requireOwnOrigin(request)

@@ -66,11 +66,12 @@ extension Access {
       || users.users.contains { $0.team == owner && $0.roles.contains(Caller.administrator) }
   }
 
-  /// Returns a verified mail address in the upper and lower case that the daemon's list has for it. An address that is
-  /// not listed is returned unchanged.
+  /// Returns a verified mail address in the upper and lower case that the daemon's list has for it, also as a removed
+  /// user. An address that is not listed is returned unchanged.
   public func listedName(forAddress address: String) -> String {
     guard UserList.isName(address), users.user(named: address) == nil else { return address }
-    return users.users.first { $0.name.lowercased() == address.lowercased() }?.name ?? address
+    let names = users.users.map(\.name) + users.removedUsers.map(\.name)
+    return names.first { $0.lowercased() == address.lowercased() } ?? address
   }
 
   /// Returns the current roles of a user, or `nil` if the user is not in the daemon's list.
@@ -88,6 +89,8 @@ extension Access {
       currentRoles = listedRoles
     } else if accounts.isAdministrator(named: name) {
       currentRoles = [Caller.administrator]
+    } else if isRemoved(name) {
+      currentRoles = []
     } else {
       currentRoles = issuedRoles[name]
     }

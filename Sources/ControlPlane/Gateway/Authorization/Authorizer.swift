@@ -5,6 +5,8 @@ import Model
 /// Decides what a caller may do with resources and with the node. It answers for every protocol, and never reads the
 /// store. Administrators may do everything.
 final class Authorizer: Sendable {
+  private static let ruleAllowingNothing: JSON = ["actions": []]
+
   private let policy: NodePolicy
   private let access: Access
 
@@ -29,6 +31,7 @@ final class Authorizer: Sendable {
     _ action: AccessAction, kind: String?, _ scope: AccessPolicy.Scope, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
+    if !caller.isRelayed { try access.refuseRemoved(caller.account) }
     try rights(of: caller).check(action, kind: kind, scope, owner: caller.user)
   }
 
@@ -95,7 +98,7 @@ final class Authorizer: Sendable {
     // A rule that this version cannot read allows nothing.
     let readableRules = grant.rules.map { rule -> JSON in
       let isReadable = (try? AccessPolicy(stored: [rule])) != nil
-      return isReadable ? rule : ["actions": []]
+      return isReadable ? rule : Self.ruleAllowingNothing
     }
     if let stored = try? AccessPolicy(stored: readableRules) { rights.stored = stored }
     return rights
@@ -104,6 +107,12 @@ final class Authorizer: Sendable {
   /// Returns everything that decides the caller's permissions. For a relayed caller it comes from the other daemon.
   func grant(of caller: Caller) -> Grant {
     if let grant = caller.grant { return grant }
+    // Only the workloads of a removed user get here. They must not gain from the loss of the user's rules and roles.
+    if access.isRemoved(caller.account) {
+      var grant = Grant(policy: policy, team: nil, rules: [Self.ruleAllowingNothing])
+      grant.isViewer = true
+      return grant
+    }
     let user = access.users.user(named: caller.account)
     var grant = Grant(policy: policy, team: user?.team, rules: user?.access ?? [])
     grant.isViewer = isViewer(caller.roles) || isViewer(user?.roles ?? [])

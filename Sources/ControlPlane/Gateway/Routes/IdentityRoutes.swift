@@ -52,7 +52,10 @@ struct IdentityRoutes: Sendable {
       throw APIError.invalid(
         "name", "is \"\(name.prefix(80))\"", accepted: "1 to 64 of a-z, A-Z, 0-9, -, _ and ., not starting with -")
     }
-    if kind == .client { try validator.validate(name: name, roles: access.users.roles(named: name), field: "name") }
+    if kind == .client {
+      try access.refuseRemoved(name)
+      try validator.validate(name: name, roles: access.users.roles(named: name), field: "name")
+    }
     if let lifetime, !(1...UserRoutes.lifetimeSecondsMax).contains(lifetime) {
       throw APIError.invalid("lifetimeSeconds", "is \(lifetime)", accepted: "1 to \(UserRoutes.lifetimeSecondsMax)")
     }

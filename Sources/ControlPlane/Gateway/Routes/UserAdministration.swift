@@ -34,9 +34,11 @@ struct UserValidator: Sendable {
 }
 
 extension HTTPRequest {
-  /// Checks a request to a route that has no query parameters, answers with JSON, and is only for administrators.
-  func checkAdministrative(_ context: HTTPContext) throws(APIError) {
-    try checkQuery([])
+  /// Checks a request to a route that answers with JSON and is only for administrators.
+  ///
+  /// - Parameter query: the names of its query parameters.
+  func checkAdministrative(_ context: HTTPContext, query: Set<String> = []) throws(APIError) {
+    try checkQuery(query)
     try requireAccept("application/json")
     try context.caller().requireAdministrator()
   }

@@ -1,3 +1,4 @@
+import CommonSchema
 import Crypto
 import HTTP
 import HTTPServer
@@ -9,6 +10,7 @@ import Model
 struct UserRoutes: Sendable {
   let access: Access
   let validator: UserValidator
+  let workloads: UserWorkloads
 
   private var users: UserIssuer { access.users }
 
@@ -18,6 +20,7 @@ struct UserRoutes: Sendable {
       Route(.post, "/v1/users", addUser),
       Route(.put, "/v1/users/{name}", changeUser),
       Route(.delete, "/v1/users/{name}", removeUser),
+      Route(.get, "/v1/users/{name}/workloads", listWorkloads),
       Route(.post, "/v1/users/{name}/tokens", issueToken),
       Route(.delete, "/v1/users/{name}/tokens", revokeTokens),
       Route(.delete, "/v1/users/{name}/tokens/{id}", revokeTokens),
@@ -29,7 +32,10 @@ struct UserRoutes: Sendable {
 
   @Sendable private func listUsers(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkAdministrative(context)
-    return .json(["items": .array(users.users.map(\.json))])
+    let removed = users.removedUsers.map { user -> JSON in
+      ["name": .string(user.name), "removedAt": .string(Timestamp(user.removedAt).description)]
+    }
+    return .json(["items": .array(users.users.map(\.json)), "removed": .array(removed)])
   }
 
   @Sendable private func addUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -77,13 +83,25 @@ struct UserRoutes: Sendable {
 
   @Sendable private func removeUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let name = context.parameter("name")
-    try request.checkAdministrative(context)
+    try request.checkAdministrative(context, query: ["stop"])
+    let stops = try request.queryFlag("stop")
+    // The workloads of a user who was removed earlier can still be stopped.
+    if !stops || users.removedUser(named: name) == nil { try await remove(name) }
+    let remaining = try await stops ? workloads.stop(of: name, by: context.caller()) : workloads.list(of: name)
+    return .json(V1.RemovedUser(name: name, workloads: remaining).json)
+  }
+
+  private func remove(_ name: String) async throws(APIError) {
     // Somebody who gets the name later must not inherit what the certificates gave access to.
-    if users.users.contains(where: { $0.name == name }) {
+    if users.user(named: name) != nil {
       do { _ = try await access.certificates.revoke(holder: name) } catch { throw APIError(error) }
     }
     try await users.update { (list) throws(IdentityError) in try list.remove(name) }
-    return .json(["name": .string(name)])
+  }
+
+  @Sendable private func listWorkloads(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkAdministrative(context)
+    return .json(V1.UserWorkloadList(items: try await workloads.list(of: context.parameter("name"))).json)
   }
 
   @Sendable private func issueToken(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

@@ -179,22 +179,76 @@ extension V1 {
   public struct UserList: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(items: [V1.User]) {
+    public init(items: [V1.User], removed: [V1.UserList.RemovedItem]? = nil) {
       object = [:]
       object.add("items", items)
+      object.add("removed", removed)
     }
-    public enum Field: String, CaseIterable, Sendable { case items }
+    public enum Field: String, CaseIterable, Sendable { case items, removed }
     public var items: [V1.User] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+    /// The users who were removed and have not been added again
+    public var removed: [V1.UserList.RemovedItem] { get { object.value("removed", or: nil) } set { object.set("removed", newValue) } }
+    public struct RemovedItem: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(name: String, removedAt: Timestamp) {
+        object = [:]
+        object.add("name", name)
+        object.add("removedAt", removedAt)
+      }
+      public enum Field: String, CaseIterable, Sendable { case name, removedAt }
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      public var removedAt: Timestamp { get { object.value("removedAt", or: nil) } set { object.set("removedAt", newValue) } }
+    }
   }
   public struct RemovedUser: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(name: String) {
+    public init(name: String, workloads: [V1.UserWorkload]? = nil) {
       object = [:]
       object.add("name", name)
+      object.add("workloads", workloads)
     }
-    public enum Field: String, CaseIterable, Sendable { case name }
+    public enum Field: String, CaseIterable, Sendable { case name, workloads }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    public var workloads: [V1.UserWorkload] { get { object.value("workloads", or: nil) } set { object.set("workloads", newValue) } }
+  }
+  public struct UserWorkloadList: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.UserWorkload]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [V1.UserWorkload] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+  }
+  public struct UserWorkload: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(owner: String, kind: String, name: String, stopped: Bool, stoppable: Bool, forbiddenFields: [String], problem: String? = nil) {
+      object = [:]
+      object.add("owner", owner)
+      object.add("kind", kind)
+      object.add("name", name)
+      object.add("stopped", stopped)
+      object.add("stoppable", stoppable)
+      object.add("forbiddenFields", forbiddenFields)
+      object.add("problem", problem)
+    }
+    public enum Field: String, CaseIterable, Sendable { case owner, kind, name, stopped, stoppable, forbiddenFields, problem }
+    /// The user, or their team
+    public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
+    public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Whether its spec stops it
+    public var stopped: Bool { get { object.value("stopped", or: nil) } set { object.set("stopped", newValue) } }
+    /// Whether its kind can be stopped. Otherwise only deleting it ends it.
+    public var stoppable: Bool { get { object.value("stoppable", or: nil) } set { object.set("stoppable", newValue) } }
+    /// The fields that need a permission on the node which the owner does not have
+    public var forbiddenFields: [String] { get { object.value("forbiddenFields", or: nil) } set { object.set("forbiddenFields", newValue) } }
+    /// Why this request could not stop it
+    public var problem: String? { get { object.value("problem") } set { object.set("problem", newValue) } }
   }
   public struct UserTokenRequest: Fields {
     public var object: JSONObject

@@ -14,7 +14,8 @@ extension ImageStore {
     if let digest = reference.bareDigest {
       if let known = try? image(digest, owner: owner) { return known }
       throw ImageError(
-        .notFound, "there is no image \(digest), and a digest alone names no registry; to pull it, write NAME@sha256:DIGEST")
+        .notFound,
+        "there is no image \(digest), and a digest alone names no registry; to pull it, write NAME@sha256:DIGEST")
     }
     // A digest never stands for something else.
     if reference.digest != nil, options.platform == nil, let known = try? image(reference.description, owner: owner) {

@@ -27,7 +27,7 @@ public struct AppService: Service, ArtifactKeeper {
 
   public init(_ settings: AppServiceSettings, _ context: ServiceContext) async throws {
     let folder = context.folders.state + "/apps"
-    artifacts = try ArtifactStore(root: folder + "/artifacts")
+    artifacts = try ArtifactStore(root: folder + "/artifacts", clock: context.clock)
     staging = folder + "/arriving"
     let audit = context.audit
     let updater = context.services.lazy.compactMap { $0 as? any HostUpdater }.first

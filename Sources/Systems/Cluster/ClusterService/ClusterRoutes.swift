@@ -96,7 +96,7 @@ struct ClusterRoutes: Sendable {
 
   @Sendable private func listTokens(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     _ = try administrator(request, context)
-    let tokens = try await TokenRecord.all(in: gateway.store).filter { $0.usesLeft > 0 }
+    let tokens = try await TokenRecord.all(in: gateway.store, clock: gateway.clock).filter { $0.usesLeft > 0 }
     return .json(["items": .array(tokens.map(\.json))])
   }
 
@@ -129,7 +129,8 @@ struct ClusterRoutes: Sendable {
       addresses: Array(addresses.distinct.prefix(NodeNames.addressesMax)),
       authority: try authority.certificate.publicKey.fingerprint(), isForControlPlane: isForControlPlane)
     let record = try await TokenRecord.create(
-      token, lifetime: .seconds(seconds), uses: uses, labels: labels, by: caller.account, in: gateway.store)
+      token, lifetime: .seconds(seconds), uses: uses, labels: labels, by: caller.account, in: gateway.store,
+      clock: gateway.clock)
     return .json(record.json.with(["token": .string(token.text)]), status: .created)
   }
 

@@ -30,6 +30,7 @@ enum DeviceKind {
       })
     // As in the names of Aetherium's devices.
     definition.allowsUnderscores = true
+    definition.stopFlag = "disabled"
     return definition
   }()
 

@@ -46,13 +46,14 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
         }
       for record in records { recorder.append(record, to: device) }
     }
-    work = Task { [store = context.store] in
+    work = Task { [store = context.store, clock = context.clock] in
       await withDiscardingTaskGroup { group in
         group.addTask { await recorder.run() }
         group.addTask { await collector?.run() }
         group.addTask {
           await Self.repeatedly("removing old records") {
-            try await series.sweep(now: .now()) { _ in settings.retention.age }
+            let history = clock.snapshot
+            try await series.sweep { _, date in history.age(of: date) >= settings.retention.age }
             try await Task.sleep(for: min(settings.retention.age, .seconds(3600)))
           }
         }

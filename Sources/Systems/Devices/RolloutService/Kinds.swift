@@ -24,7 +24,8 @@ enum FirmwareKind {
     ],
     validate: { (firmware, previous) throws(APIError) in
       try validate(Typed(expecting: firmware), previous.map(Typed.init(expecting:)))
-    })
+    }
+  ).passive()
 
   /// The digits of `sha256:…`.
   static func digest(of firmware: Typed<V1.Firmware>) -> String {
@@ -80,7 +81,8 @@ enum RolloutKind {
     consequence: { rollout, previous in
       let wasAborted = Typed<V1.Rollout>(expecting: previous).spec.aborted
       return Typed<V1.Rollout>(expecting: rollout).spec.aborted && !wasAborted ? "its devices are rolled back" : nil
-    })
+    }
+  ).stopped(by: "paused")
 }
 
 private func requireUnchanged<Kind>(

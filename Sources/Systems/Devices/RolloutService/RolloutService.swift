@@ -63,7 +63,7 @@ public struct RolloutService: Service, ArtifactKeeper {
     )
     limits.uploadsMax = 4
     store = context.store
-    artifacts = try ArtifactStore(root: "\(context.folders.state)/\(Self.folder)", limits: limits)
+    artifacts = try ArtifactStore(root: "\(context.folders.state)/\(Self.folder)", limits: limits, clock: context.clock)
     let inbox = Inbox()
     targets = Targets(
       Records(store: store), pollInterval: settings.pollInterval, statuses: context.service((any PolledDevices).self),

@@ -24,7 +24,7 @@ struct SnapshotCore: WorkloadCore {
         throw .invalid("spec.machine", "cannot be changed", accepted: "a snapshot of another name")
       }
     }
-  ).at(
+  ).passive().at(
     .node { resource in
       var needs = NodeNeeds()
       needs.tie(resource, to: V1.Machine.kind, Typed<V1.MachineSnapshot>(expecting: resource).spec.machine)

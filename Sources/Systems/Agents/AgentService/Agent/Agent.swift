@@ -487,7 +487,7 @@ package actor Agent {
   private func updateE2BSandbox() {
     let sandbox = fleet.agent(uid: uid) === self ? sandbox : nil
     indexEntries.setIsE2BSandbox(sandbox != nil)
-    e2bTimeout.schedule(at: sandbox?.isRunning == true ? sandbox?.endsAt : nil) { try await self.expire(at: $0) }
+    e2bTimeout.schedule(sandbox?.activeTimeout) { try await self.expire(at: $0) }
   }
 
   // MARK: Arriving and leaving

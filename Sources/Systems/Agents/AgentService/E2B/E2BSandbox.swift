@@ -36,6 +36,12 @@ package struct E2BSandbox: Sendable {
   package var startedAt: Timestamp { fields.startedAt.flatMap(Timestamp.init) ?? resource.metadata.createdAt }
   var endsAt: Timestamp? { fields.endsAt.flatMap(Timestamp.init) }
 
+  /// The timeout, or `nil` if the sandbox has none or is not running.
+  var activeTimeout: E2BTimeout.Span? {
+    guard isRunning, let endsAt else { return nil }
+    return E2BTimeout.Span(setAt: fields.timeoutSetAt.flatMap(Timestamp.init) ?? startedAt, endsAt: endsAt)
+  }
+
   // MARK: Ids
 
   /// Returns a sandbox id, which is also the agent's name: `start`, followed by a hash of that and the owner. Host
@@ -49,7 +55,9 @@ package struct E2BSandbox: Sendable {
   /// Returns the specification with a timeout that begins now.
   package static func spec(_ json: JSON, endingIn seconds: Int64) -> JSON {
     var spec = V1.Agent.Spec(json)
-    spec.e2b?.endsAt = (Timestamp.now() + .seconds(seconds)).description
+    let now = Timestamp.now()
+    spec.e2b?.timeoutSetAt = now.description
+    spec.e2b?.endsAt = (now + .seconds(seconds)).description
     return spec.json
   }
 
@@ -61,8 +69,8 @@ package struct E2BSandbox: Sendable {
     guard name == id(owner: resource.metadata.owner, start: String(name.prefix(16))) else {
       throw .invalid("spec.e2b", "is only for agents that E2B's API has named", accepted: "a specification without it")
     }
-    for case (let field, let text?) in [("startedAt", fields.startedAt), ("endsAt", fields.endsAt)]
-    where Timestamp(text) == nil {
+    let times = [("startedAt", fields.startedAt), ("timeoutSetAt", fields.timeoutSetAt), ("endsAt", fields.endsAt)]
+    for case (let field, let text?) in times where Timestamp(text) == nil {
       throw .invalid("spec.e2b." + field, "is not a time", accepted: "RFC 3339, such as 2030-01-31T12:00:00Z")
     }
     var started = resource.spec

@@ -1,5 +1,6 @@
 import AgentsSchema
 import Async
+import Clocks
 import Control
 import Egress
 import Gateway
@@ -33,6 +34,7 @@ package final class AgentFleet: Driver {
   package let settings: AgentSettings
   package let store: ResourceStore
   package let membership: Membership
+  let clock: ObservedClock
   package let audit: AuditLog
   let node: NodeRuntime
   package let images: any ImageProvider
@@ -55,6 +57,7 @@ package final class AgentFleet: Driver {
   private let tasks = Mutex<[Task<Void, Never>]>([])
 
   init(_ settings: AgentSettings, _ context: ServiceContext) async throws {
+    clock = context.clock
     guard let node = context.service((any NodeProvider).self)?.node,
       let images = context.service((any ImageProvider).self),
       let secrets = context.service((any SecretSource).self),

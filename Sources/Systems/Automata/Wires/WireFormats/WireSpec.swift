@@ -28,6 +28,7 @@ public struct WireSpec: Sendable, Equatable {
   /// Time between polls, or between repetitions of an unchanged output.
   public let every: Duration?
   public let allowsLocal: Bool
+  public var isStopped: Bool { V1.Wire.Spec(json).stopped == true }
 
   /// - Parameter spec: valid by the schema.
   public init(_ json: JSON) throws(APIError) {

@@ -81,7 +81,7 @@ struct WireFigures: Sendable {
 
 /// The reconciliation logic for one wire.
 ///
-/// Phases: `Pending`, `Connected`, `Retrying`, `Failed` (the node cannot run it), `Terminating`.
+/// Phases: `Pending`, `Connected`, `Retrying`, `Stopped`, `Failed` (the node cannot run it), `Terminating`.
 struct WireCore: WorkloadCore {
   private var declared: Declared<WireSpec>
 
@@ -103,6 +103,10 @@ struct WireCore: WorkloadCore {
   private func decide(_ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if declared.isDeleting { return plan.delete(view) }
     guard let spec = declared.spec else { return declared.invalid }
+    if spec.isStopped {
+      if view.observation != nil { plan.command = WireCommand.remove(declared.workload) }
+      return Progress(phase: "Stopped", reason: "Stopped")
+    }
     guard let wire = view.observation as? WireObservation, wire.spec == spec else {
       plan.command = WireCommand.apply(declared.workload, declared.key, spec)
       plan.isTransient = view.failure == nil

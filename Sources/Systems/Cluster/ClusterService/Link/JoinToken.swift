@@ -1,4 +1,5 @@
 import Bytes
+import Clocks
 import ClusterAPI
 import Crypto
 import JSON
@@ -92,9 +93,9 @@ struct TokenRecord: Sendable {
 
   static func create(
     _ token: JoinToken, lifetime: Duration, uses: Int64, labels: [String: String], by user: String,
-    in store: ResourceStore
+    in store: ResourceStore, clock: ObservedClock
   ) async throws -> TokenRecord {
-    guard try await all(in: store).count < countMax else {
+    guard try await all(in: store, clock: clock).count < countMax else {
       throw APIError(.failedPrecondition, "there are \(countMax) join tokens; revoke some, or wait until they expire")
     }
     let spec = Spec(
@@ -104,10 +105,14 @@ struct TokenRecord: Sendable {
     return TokenRecord(resource: try await store.create(resource), spec: spec)
   }
 
-  /// Returns the valid tokens and removes the expired ones. A malformed record is neither returned nor removed.
-  static func all(in store: ResourceStore) async throws -> [TokenRecord] {
+  /// Returns the valid tokens, and removes those whose lifetime has really passed. A malformed record is neither
+  /// returned nor removed.
+  static func all(in store: ResourceStore, clock: ObservedClock) async throws -> [TokenRecord] {
     let all = try await store.all(kind: kind, owner: NodeRecord.owner).compactMap { TokenRecord($0) }
-    let expired = all.filter(\.hasExpired)
+    let expired = all.filter { token in
+      let createdAt = token.resource.metadata.createdAt
+      return token.hasExpired && clock.age(of: createdAt) >= token.spec.expiresAt - createdAt
+    }
     try await store.writeEach(expired.map { .delete($0.resource.key) })
     return all.filter { !$0.hasExpired }
   }

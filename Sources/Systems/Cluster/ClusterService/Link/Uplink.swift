@@ -61,7 +61,9 @@ final class Uplink: Sendable {
     if let authority { return try authority.follower(saved.name) }
     // The control plane would only close the connection.
     if let end = try? Certificate(pem: saved.worker?.certificate ?? "").notAfter, end < .now() {
-      throw APIError(.unauthenticated, "its certificate has expired at \(end); run `aether node join` with a new token")
+      throw APIError(
+        .unauthenticated,
+        "its certificate has expired at \(end); if this host's clock is right, run `aether node join` with a new token")
     }
     return try TLSContext(
       client: TLSConfiguration(authority: saved.worker?.authority ?? "", chain: saved.worker?.certificate, key: key))

@@ -79,9 +79,11 @@ struct JobWriter: Sendable {
     return (try await write(job, core.status(at: now), writes), now)
   }
 
-  /// With the checks of every declared process. Rights and approval were checked when the job was declared.
+  /// With the checks of every declared process. Rights and approval were checked when the job was declared, so
+  /// only rights that its owner has lost since then count.
   private func checked(_ process: Typed<V1.Process>, _ job: Typed<V1.Job>) async throws -> Resource {
     try JobKind.requireGuard(of: process.key, on: job.key, gateway.configuration.policy.approvals)
+    try await gateway.requireOwnersRights(toRun: job.key)
     let caller = Caller(user: job.metadata.owner, expiresAt: .now(), roles: [Caller.administrator])
     var run = try await gateway.checked([process.untyped.json], by: caller).resources[0]
     // The gateway ignores this annotation in a document, because clients must not set it.

@@ -215,13 +215,14 @@ actor RouteKeeper {
     return result
   }
 
-  /// Returns a route as it is served, or `nil` after writing to `report` why it is refused.
+  /// Returns a route as it is served, or `nil` if it is stopped or after writing to `report` why it is refused.
   private func site(of route: Typed<V1.Route>, rival: ResourceKey?, _ report: inout RouteReport) -> ServedRoute? {
     if let rival {
       let host = route.spec.host
       report.refusal = ("HostTaken", HostClaims.refusal(of: host, heldBy: rival, to: route.metadata.owner))
       return nil
     }
+    if route.spec.stopped == true { return nil }
     let earlier = known[route.key]?.site.flatMap { $0.plan.uid == route.metadata.uid ? $0 : nil }
     if let earlier, earlier.generation == route.metadata.generation { return earlier }
     do throws(APIError) {

@@ -27,7 +27,7 @@ struct RouteReport {
     let since = route.untyped.commonStatus.conditions.first { $0.isTrue == isReady }?.since ?? now
     var status = V1.Route.Status(phase: phase, observedGeneration: route.metadata.generation, message: message)
     status.conditions.set("Ready", isReady, reason: reason, message: message, at: since)
-    guard refusal == nil else { return status.json }
+    guard refusal == nil, route.spec.stopped != true else { return status.json }
     status.url = url
     status.ready = "\(paths.count { $0.replicas ?? 0 > 0 })/\(paths.count)"
     status.paths = paths.map {
@@ -41,6 +41,7 @@ struct RouteReport {
 
   /// Returns the phase, reason and message for the route's most serious problem.
   private func verdict(_ problems: ListenerProblems, at now: Timestamp) -> (String, String, String) {
+    if route.spec.stopped == true { return ("Stopped", "Stopped", "") }
     if let refusal { return ("Failed", refusal.reason, refusal.message) }
     if let problem = certificate == nil ? problems.http : problems.https { return ("Failed", "NotListening", problem) }
     if let certificate, !certificate.isValid(at: now) {

@@ -39,6 +39,7 @@ enum VolumeKind {
     definition.holdsData = true
     definition.quotaFields = [(.volumes, "size")]
     definition.servesWorkloads = true
+    definition.isPassive = true
     definition.site = .node { _ in
       var needs = NodeNeeds()
       (needs.keepsData, needs.isPassive) = (true, true)

@@ -55,8 +55,10 @@ extension Hub {
 
   /// A day late, so that a device is told apart from one with a wrong token.
   func removeExpiredTokens() async {
-    let limit = Timestamp.now() + .seconds(-86_400)
-    for token in tokens.values where token.terms.expiresAt < limit { try? await remove(token) }
+    let day = Duration.seconds(86_400)
+    for token in tokens.values where token.terms.expiresAt + day < .now() {
+      if clock.age(of: token.terms.expiresAt) >= day { try? await remove(token) }
+    }
   }
 
   /// Keeps the use of a token counted when the record of the device's key no longer does.

@@ -1,4 +1,5 @@
 import Async
+import Clocks
 import CoAP
 import Control
 import DataItems
@@ -39,6 +40,7 @@ actor Hub: Driver {
   private nonisolated let listener = Mutex<AsyncStream<NodeReport>.Continuation?>(nil)
   let vault: Vault
   let audit: AuditLog
+  let clock: ObservedClock
   let figures: HubFigures
   let cryptography = OpenSSLCryptography()
   let logger = Logger("devices")
@@ -67,6 +69,7 @@ actor Hub: Driver {
     self.loop = loop
     vault = try Vault(store: context.store, path: context.folders.state + "/devices.key")
     audit = context.audit
+    clock = context.clock
     figures = HubFigures(context.metrics)
   }
 

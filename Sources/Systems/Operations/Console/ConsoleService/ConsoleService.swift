@@ -102,6 +102,7 @@ public final class ConsoleService: Service {
       guard access.lasts(tenure) else {
         throw APIError(.unauthenticated, "the permissions of \(user) have changed; sign in again")
       }
+      try access.refuseRemoved(user)
       if !provider.namesAreAccounts {
         try access.checkName(
           user, roles, "provider's ID token",

@@ -15,7 +15,7 @@ public struct HistoryService: Service {
 
   public init(_ settings: HistorySettings, _ context: ServiceContext) {
     self.settings = settings
-    let recorder = Recorder(settings, stateFolder: context.folders.state) {
+    let recorder = Recorder(settings, stateFolder: context.folders.state, observedAge: context.clock.age(of:)) {
       [store = context.store, membership = context.membership] subject in
       // A worker has only the resources that are placed on it, so it keeps samples until they expire.
       guard membership.isLeader else { return false }

@@ -21,6 +21,7 @@ actor Recorder {
   private let tiers: [HistorySettings.Tier]
   private let stateFolder: String
   private let store: SeriesStore
+  private let observedAge: @Sendable (Timestamp) -> Duration
   private let isDeleted: @Sendable (ResourceKey) async throws -> Bool
   private let logger = Logger("history")
 
@@ -35,11 +36,14 @@ actor Recorder {
   /// The last error that was logged, kept so that it is not logged repeatedly.
   private var lastProblem: String?
 
+  /// - Parameter observedAge: Returns the time that has been seen to pass since a date.
   init(
-    _ settings: HistorySettings, stateFolder: String, isDeleted: @escaping @Sendable (ResourceKey) async throws -> Bool
+    _ settings: HistorySettings, stateFolder: String, observedAge: @escaping @Sendable (Timestamp) -> Duration,
+    isDeleted: @escaping @Sendable (ResourceKey) async throws -> Bool
   ) {
     self.settings = settings
     self.stateFolder = stateFolder
+    self.observedAge = observedAge
     self.isDeleted = isDeleted
     tiers = settings.tiers
     store = SeriesStore(path: "\(stateFolder)/\(HistoryService.folder)", bytesMax: Int(settings.bytes))
@@ -147,8 +151,8 @@ actor Recorder {
     if let sweptAt, abs(now - sweptAt) < min(tiers[0].ageMilliseconds, Self.sweepMillisecondsMax) { return }
     guard DiskSpace(at: stateFolder)?.isFull != true else { return }
     sweptAt = now
-    try await store.sweep(now: Timestamp(milliseconds: now)) { [tiers] series in
-      .milliseconds(tiers.first { $0.letter == series.letter }?.ageMilliseconds ?? 0)
+    try await store.sweep { [tiers, observedAge] series, date in
+      observedAge(date) > .milliseconds(tiers.first { $0.letter == series.letter }?.ageMilliseconds ?? 0)
     }
     for subject in await storedSubjects() where subject != Self.host && !Task.isCancelled {
       guard try await isDeleted(subject) else { continue }

@@ -15,15 +15,7 @@ struct ErasurePlan {
     /// volume.
     var goesFirst: Bool
     /// The file system that holds its data.
-    var disk: Disk
-  }
-
-  /// The state of one file system.
-  struct Disk: Hashable {
-    var device: UInt64
-    var totalBytes: Int64
-    /// How much has to be freed so that it is no longer nearly full.
-    var missingBytes: Int64
+    var disk: TrashDisk
   }
 
   enum Reason: String {
@@ -59,7 +51,8 @@ struct ErasurePlan {
       }
     }
     let tooLarge = Set(excess.map(\.uid))
-    excess += Self.excess(of: remaining(candidates).filter { !tooLarge.contains($0.uid) }, over: Self.countMax) { _ in 1 }
+    excess += Self.excess(of: remaining(candidates).filter { !tooLarge.contains($0.uid) }, over: Self.countMax) { _ in 1
+    }
     for candidate in excess where candidate.age >= Self.grace { reasons[candidate.uid] = .trashIsFull }
   }
 
@@ -67,7 +60,7 @@ struct ErasurePlan {
 
   /// Frees the space that a disk is missing. If the trash does not hold that much, only what is too small to make a
   /// difference stays.
-  private mutating func relieve(_ disk: Disk, _ candidates: [Candidate]) {
+  private mutating func relieve(_ disk: TrashDisk, _ candidates: [Candidate]) {
     let bytes = candidates.reduce(0) { $0 + $1.bytes }
     let negligibleBytes = min(disk.missingBytes / 10, Self.negligibleBytesMax)
     let limit = bytes >= disk.missingBytes ? bytes - disk.missingBytes : negligibleBytes
@@ -75,7 +68,8 @@ struct ErasurePlan {
   }
 
   /// Returns the entries that have to go so that the others weigh at most `limit` together.
-  private static func excess(of candidates: [Candidate], over limit: Int64, weight: (Candidate) -> Int64) -> [Candidate] {
+  private static func excess(of candidates: [Candidate], over limit: Int64, weight: (Candidate) -> Int64) -> [Candidate]
+  {
     var total = candidates.reduce(0) { $0 + weight($1) }
     guard total > limit else { return [] }
     let ordered = candidates.filter(\.goesFirst) + candidates.filter { !$0.goesFirst }

@@ -417,28 +417,13 @@ public actor Trash {
 
   /// Returns the entries whose disk is mounted, oldest first.
   private func erasureCandidates() -> [ErasurePlan.Candidate] {
-    let disks = Self.disks(of: Set(dataOwners.values.map(\.trash)))
+    let disks = TrashDisk.measure(Set(dataOwners.values.map(\.trash)))
     return Self.oldestFirst(Array(entries.values), clock.snapshot).compactMap { entry, age in
       guard let owner = dataOwner(of: entry.resource), let disk = disks[owner.trash] else { return nil }
       return ErasurePlan.Candidate(
         uid: entry.uid, owner: ExactString(entry.resource.metadata.owner), bytes: entry.bytes ?? 0, age: age,
         goesFirst: entry.isImage || entry.resource.kind == V1.Cell.kind, disk: disk)
     }
-  }
-
-  /// Returns the file system of each folder that exists. Folders on the same one get equal values.
-  private static func disks(of folders: Set<String>) -> [String: ErasurePlan.Disk] {
-    var byDevice: [UInt64: ErasurePlan.Disk] = [:]
-    var byFolder: [String: ErasurePlan.Disk] = [:]
-    for folder in folders {
-      var status = stat()
-      guard stat(folder, &status) == 0, let space = DiskSpace(at: folder) else { continue }
-      let device = UInt64(status.st_dev)
-      let measured = ErasurePlan.Disk(device: device, totalBytes: space.totalBytes, missingBytes: space.missingBytes)
-      byFolder[folder] = byDevice[device] ?? measured
-      byDevice[device] = byFolder[folder]
-    }
-    return byFolder
   }
 
   private func isClaimed(_ entry: TrashEntry) -> Bool { claimDeadlines[entry.uid].map { $0 >= .now } ?? false }

@@ -16,5 +16,5 @@ enum ConfigKind {
       _ = try SecretSpec.plain(resource.spec, of: resource.key)
     },
     consequence: { $0.spec == $1.spec ? nil : "what uses it reloads or restarts, as its onChange says" }
-  ).at(.withUsers)
+  ).passive().at(.withUsers)
 }

@@ -19,6 +19,7 @@ enum SecretKind {
       validate: { (resource, _) throws(APIError) in try SecretSpec.check(resource.spec) }
     ).at(.withUsers)
     definition.isConfidential = true
+    definition.isPassive = true
     return definition
   }()
 }

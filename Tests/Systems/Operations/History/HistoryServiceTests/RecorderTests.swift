@@ -1,3 +1,4 @@
+import Async
 import Foundation
 import Model
 import System
@@ -11,6 +12,8 @@ import Testing
   /// A multiple of every step.
   private static let begin = 7 * 3000 * day
   private let web = ResourceKey(owner: "ada", kind: "Pod", name: "web")
+  /// The date up to which time has really passed.
+  private let observedUntil = Monitor(Self.begin)
 
   private func withFolder(_ body: (String) async throws -> Void) async throws {
     let folder = NSTemporaryDirectory() + "history-" + UUID().uuidString
@@ -20,7 +23,10 @@ import Testing
   }
 
   private func start(in folder: String, isDeleted: Bool = false) async -> Recorder {
-    let recorder = Recorder(HistorySettings(), stateFolder: folder) { _ in isDeleted }
+    let recorder = Recorder(
+      HistorySettings(), stateFolder: folder,
+      observedAge: { [observedUntil] in Timestamp(milliseconds: observedUntil.value) - $0 },
+      isDeleted: { _ in isDeleted })
     await recorder.open()
     return recorder
   }
@@ -35,6 +41,7 @@ import Testing
   /// Mean and peak of each 14 minutes, as seen so many days later.
   private func levels(_ recorder: Recorder, afterDays days: Int64, createdAt: Int64 = 0) async throws -> [[Double]] {
     let now = Self.begin + days * Self.day
+    observedUntil.update { $0 = now }
     await recorder.record([:], at: now)
     let query = Query(subject: web, createdAt: createdAt, since: 0, until: now, stepMilliseconds: 14 * Self.minute)
     return try await recorder.answer(query, at: now).samples.compactMap { $0.levels[.memory] }.map {
@@ -56,6 +63,20 @@ import Testing
         #expect(seen == [[200, 1500], [50, 50]])
       }
       let left = try await levels(recorder, afterDays: 8)
+      #expect(left.isEmpty)
+      await recorder.close()
+    }
+  }
+
+  @Test func onlyTimeThatHasPassedRemovesSamples() async throws {
+    try await withFolder { folder in
+      let recorder = await start(in: folder)
+      await record(100, minutes: 0..<14, with: recorder)
+      await recorder.record([:], at: Self.begin + 400 * Self.day)
+      let kept = try await levels(recorder, afterDays: 1)
+      #expect(kept == [[100, 100]])
+      _ = try await levels(recorder, afterDays: 9)
+      let left = try await levels(recorder, afterDays: 1)
       #expect(left.isEmpty)
       await recorder.close()
     }

@@ -19,7 +19,7 @@ import Testing
   ) throws -> [String: ErasurePlan.Reason] {
     var settings = TrashSettings()
     try settings.read(section)
-    let disk = ErasurePlan.Disk(device: 1, totalBytes: 1_000_000, missingBytes: missingBytes)
+    let disk = TrashDisk(device: 1, totalBytes: 1_000_000, missingBytes: missingBytes)
     let candidates = entries.map { entry in
       ErasurePlan.Candidate(
         uid: entry.uid, owner: ExactString(String(entry.uid.prefix(1))), bytes: entry.bytes,

@@ -40,6 +40,7 @@ enum NetworkKind {
     // As in Compose's `shop_default`.
     definition.allowsUnderscores = true
     definition.servesWorkloads = true
+    definition.isPassive = true
     return definition
   }()
 }

@@ -54,7 +54,7 @@ actor ACMEIssuer {
       let chain = try await session.post(ACMESession.url(done["certificate"]), nil).body
       let served = try ServedCertificate(chain: chain, key: key.pem(), host: host)
       try ProtectedFile.write(Secret(key.pem().exposed() + chain), to: file(of: host))
-      removeExpired()
+      removeExpired(before: try Certificate(pem: String(decoding: chain, as: UTF8.self)).notBefore)
       return .success(served)
     } catch { return .failure(error as? ACMEFailure ?? ACMEFailure(CertificateProblem(error).message)) }
   }
@@ -114,11 +114,15 @@ actor ACMEIssuer {
     return (account.keyID, Secret(key))
   }
 
-  /// What fails here is tried again after the next order.
-  private func removeExpired() {
+  /// Removes the certificates that have expired. What fails here is tried again after the next order.
+  ///
+  /// - Parameter issuedAt: The start of the newest certificate. It comes from the CA's clock, so a wrong clock on this
+  ///   host removes nothing.
+  private func removeExpired(before issuedAt: UnixTime) {
     for name in (try? Files.names(in: folder)) ?? [] where name.hasSuffix(".pem") {
       let path = "\(folder)/\(name)"
-      if let certificate = try? Certificate(pem: Files.text(path)), certificate.notAfter < .now() { unlink(path) }
+      guard let certificate = try? Certificate(pem: Files.text(path)) else { continue }
+      if certificate.notAfter < min(issuedAt, .now()) { unlink(path) }
     }
   }
 }

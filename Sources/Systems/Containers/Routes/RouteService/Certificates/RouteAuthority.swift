@@ -15,19 +15,25 @@ struct RouteAuthority: Sendable {
   private let root: ServerCA
   var certificate: Certificate { root.certificate }
 
-  /// Makes a new one if the file is missing, or its authority would expire before a new certificate. Blocks.
+  /// Makes a new one if the file is missing, and renews one that would expire before a new certificate. Blocks.
+  ///
+  /// A renewal keeps the key and the name, which clients trust, because the clock may only seem to be that late.
   init(file: String, now: UnixTime) throws(CryptoError) {
+    let end = now.adding(Self.lifetime)
     if let stored = try ProtectedFile.read(file, ownerOnly: true) {
       let certificate = try Certificate(pem: String(decoding: stored.exposed(), as: UTF8.self))
-      if now.adding(Self.leafLifetime) < certificate.notAfter {
-        root = ServerCA(certificate: certificate, key: try PrivateKey(pem: stored))
+      let key = try PrivateKey(pem: stored)
+      if certificate.isValid(at: now), now.adding(Self.leafLifetime) < certificate.notAfter {
+        root = ServerCA(certificate: certificate, key: key)
         return
       }
+      let template = CertificateTemplate(
+        subject: certificate.subject, role: .authority(pathLength: 0), notBefore: UnixTime(0), notAfter: end)
+      root = ServerCA(certificate: try template.selfSigned(by: key), key: key)
+    } else {
+      // Those of several nodes may be in one trust store.
+      root = try ServerCA(named: "Aether routes \(Hex.encode(SecureRandom.bytes(4)))", from: UnixTime(0), until: end)
     }
-    // Those of several nodes may be in one trust store.
-    root = try ServerCA(
-      named: "Aether routes \(Hex.encode(SecureRandom.bytes(4)))", from: now.adding(Self.backdating),
-      until: now.adding(Self.lifetime))
     try root.key.store(file, with: root.certificate)
   }
 
