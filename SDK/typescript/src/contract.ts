@@ -172,12 +172,13 @@ export type Agent = Resource<AgentSpec, Schemas["AgentResourceStatus"]>;
 /** Notifies a webhook or email address when the owner's resources have problems, and when they are resolved. */
 export type AlertSpec = {
   /** Resources to watch, which must match every field. Default: all of the owner's resources. */ watch?: {
-    /** Resource kinds, such as Process or Job. */ kinds?: Array<string>;
+    /** Owners whose resources are watched, or * for all. Only for administrators. Default: the alert's owner. */ owners?: Array<string>;
+    /** Resource kinds, such as Process or Job. Store, Token, JoinToken and Certificate are accepted too. */ kinds?: Array<string>;
     /** Names, or prefixes followed by *, such as shop/*. */ names?: Array<string>;
     /** Label selector, such as tier=web,env!=test. */ selector?: string;
   };
   /** Conditions that fire the alert. Only the listed rules apply. */ when?: {
-    /** Fires when a resource that should be ready has not been ready for this long. */ notReady?: string | number;
+    /** Fires when a resource that should be ready has not been ready for this long. For administrators, that includes an unreachable node and etcd without a quorum. */ notReady?: string | number;
     /** Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden. */ failed?: boolean;
     /** Fires when a resource restarts repeatedly. */ restarts?: {
       /** Minimum number of restarts. */ count?: number;
@@ -185,6 +186,7 @@ export type AlertSpec = {
     };
     /** Fires when a resource was OOM-killed in the last 10 minutes. */ outOfMemory?: boolean;
     /** Fires when a new version failed and was rolled back. */ rolledBack?: boolean;
+    /** Fires when a token or certificate expires within this time, such as 14d. */ expiring?: string | number;
     /** Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed. */ votes?: boolean;
     /** Fires when a resource stays in certain phases. */ phase?: {
       /** Phases, such as Stopped or Running. */ in: Array<string>;
@@ -194,7 +196,7 @@ export type AlertSpec = {
   /** URL at which recipients reach the console, for links. Default: the daemon's address. */ console?: string;
   /** How long to wait for more changes before sending a notification, and the minimum time between notifications. */ groupWait?: string | number;
   /** Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never. */ repeat?: string | number;
-  /** Sends notifications as JSON in POST requests. */ webhook?: {
+  /** Sends notifications in POST requests. */ webhook?: {
     /** An https or http URL, or a reference to a secret that holds one. */ url: string | {
       /** Name of a secret. */ secret: string;
       /** Key within the secret. */ key: string;
@@ -203,7 +205,7 @@ export type AlertSpec = {
       /** Name of a secret. */ secret: string;
       /** Key within the secret. */ key: string;
     };
-    /** alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field. */ format?: "alertmanager" | "text";
+    /** auto: the format of the service that the URL belongs to, or else alertmanager. alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field. slack, discord, teams, ntfy: a message for that service. */ format?: "auto" | "alertmanager" | "text" | "slack" | "discord" | "teams" | "ntfy";
     /** CA certificates in PEM to trust instead of the node's. */ authority?: string;
     /** Allows the server to be this node or on a private network. Needs permission to use the node's network. */ private?: boolean;
   };
@@ -217,6 +219,19 @@ export type AlertSpec = {
       /** Name of a secret. */ secret: string;
       /** Key within the secret. */ key: string;
     };
+    /** CA certificates in PEM to trust instead of the node's. */ authority?: string;
+    /** Allows the server to be this node or on a private network. Needs permission to use the node's network. */ private?: boolean;
+  };
+  /** Sends GET requests to an outside monitor, which reports when they stop. */ heartbeat?: {
+    /** An https or http URL, or a reference to a secret that holds one. */ url: string | {
+      /** Name of a secret. */ secret: string;
+      /** Key within the secret. */ key: string;
+    };
+    /** Sent as Authorization: Bearer. */ token?: {
+      /** Name of a secret. */ secret: string;
+      /** Key within the secret. */ key: string;
+    };
+    /** Interval between requests, from 1s to 24h. */ every?: string | number;
     /** CA certificates in PEM to trust instead of the node's. */ authority?: string;
     /** Allows the server to be this node or on a private network. Needs permission to use the node's network. */ private?: boolean;
   };
@@ -1893,9 +1908,9 @@ export interface Schemas {
   AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string; reason?: string };
   Checkpoints: { items: Array<{ name?: string; takenAt?: string }> };
   AgentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; id?: string; isolation?: "machine" | "cell"; isolationReason?: string; sandbox?: string; controlPlane?: string; lastFault?: { at: string; message: string }; busy?: Array<string> };
-  AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };
+  AlertTest: { items: Array<{ receiver: "webhook" | "mail" | "heartbeat"; error?: string }> };
   AlertReceiver: { sentAt?: string; error?: string; retryAt?: string; failures?: number };
-  AlertResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; firing?: number; problems?: Array<{ kind: string; name: string; rule: "Failed" | "NotReady" | "Restarts" | "OutOfMemory" | "RolledBack" | "Phase" | "DiskPressure" | "Validation" | "Vote" | "VoteExpiring" | "VoteFailed" | "Override" | "Test"; state: "firing" | "resolved"; message: string; details?: string; since: string; changedAt: string; until?: string; told: Record<string, "firing" | "resolved"> }>; receivers?: Record<string, Schemas["AlertReceiver"]> };
+  AlertResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; firing?: number; problems?: Array<{ owner?: string; kind: string; name: string; rule: "Failed" | "NotReady" | "Restarts" | "OutOfMemory" | "RolledBack" | "Phase" | "DiskPressure" | "Validation" | "Vote" | "VoteExpiring" | "VoteFailed" | "Override" | "NoQuorum" | "Expiring" | "Expired" | "Forbidden" | "Test"; state: "firing" | "resolved"; message: string; details?: string; since: string; changedAt: string; until?: string; told: Record<string, "firing" | "resolved"> }>; receivers?: Record<string, Schemas["AlertReceiver"]>; heartbeat?: { since: string; error?: string } };
   AppState: { name: string; version?: string; device?: string; state: string; message?: string; sha256: string; size?: number; signed?: boolean; source?: string; autostart?: boolean; priority?: number; starts?: number; crashes?: number; crashesInARow?: number; capabilities: Schemas["AppCapabilities"]; restart?: { policy: string; maxRetries: number; delayMilliseconds: number }; commands?: Array<unknown>; previousVersion?: string; onTrial?: boolean; statistics?: Schemas["AppStatistics"] };
   AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; loadMicroseconds?: number; memoryPeakBytes?: number; storageBytes?: number; handles?: number; denied?: number; rateLimited?: number; droppedMessages?: number; logLines?: number; droppedLogLines?: number; fuelUsed?: number };
   AppCrashList: { items: Array<Schemas["AppCrash"]> };

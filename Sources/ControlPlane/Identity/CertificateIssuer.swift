@@ -66,6 +66,14 @@ public final class CertificateIssuer: Sendable {
   /// What was issued on request and is valid.
   public var issued: [IssuedCertificates.Entry] { state.withLock { $0.trust.issued }.valid(at: clock()) }
 
+  /// The other CAs whose clients are accepted.
+  public var furtherAuthorities: [FurtherAuthority] { state.withLock { $0.trust.further } }
+
+  /// Returns what was issued on request, is not revoked, and had not expired at that time.
+  public func issued(validAt time: UnixTime) -> [IssuedCertificates.Entry] {
+    state.withLock { $0.trust.issued }.valid(at: time)
+  }
+
   /// When a certificate was revoked here; `nil`: it was not.
   public func revocation(of serial: String) -> UnixTime? { state.withLock { $0.trust.issued.revocation(of: serial) } }
 

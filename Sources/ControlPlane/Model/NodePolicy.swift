@@ -123,6 +123,10 @@ public struct NodePolicy: Sendable, Equatable {
         "\(request.field) makes the container root on the node, which only administrators may do; name the "
           + "capabilities and devices that it needs instead",
         field: request.field)
+    case .otherOwners:
+      throw APIError(
+        .forbidden, "\(request.field) reads other owners' resources, which only administrators may do",
+        field: request.field)
     case .overlay:
       if rules.contains(where: \.allowsOverlay) { return }
       problem = "is overlay on top of the node's own root, which only administrators may set"

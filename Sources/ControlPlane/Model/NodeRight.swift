@@ -19,6 +19,8 @@ public enum NodeRight: Sendable, Hashable {
   case overlay
   /// Addresses for a network that the node has not chosen: it can no longer reach others who have them.
   case networkRange
+  /// Reading the resources of other owners. No policy allows it.
+  case otherOwners
 
   /// A right that a field of a resource needs.
   public struct Request: Sendable, Equatable {

@@ -12,8 +12,12 @@ public struct SMTPMessage: Sendable {
     /// The login failed with this reply code, which is `nil` if the server offers neither PLAIN nor LOGIN. The text of
     /// the reply is left out, because it may quote the password.
     case login(Int?)
-    /// The server refused the message with this reply.
+    /// The server refused the connection or the sender with this reply.
     case refused(String)
+    /// The server refused one recipient with this reply.
+    case recipientRefused(String)
+    /// The server accepted the recipient, and then refused the text of the message with this reply.
+    case contentRefused(String)
     case transport(HTTPClientError)
   }
 
@@ -30,35 +34,60 @@ public struct SMTPMessage: Sendable {
 
   /// Submits the message. This cannot be cancelled, so `options` must have a total timeout.
   ///
-  /// If a recipient is refused permanently, the others still get the message. If one is refused temporarily, nobody
-  /// gets it.
+  /// No recipient keeps the message from another. If the server refuses some of them, the others still get it. If the
+  /// submission fails in a way that one of them may have caused, it is repeated for each of them alone.
   ///
   /// - Parameters:
   ///   - server: The server as `HOST:PORT`.
   ///   - client: The name by which this host introduces itself.
-  /// - Returns: The recipients that were refused, with the server's replies.
+  /// - Returns: The recipients for which the server has not accepted the message, with the reasons.
   public func send(
     to server: String, as client: String, _ encryption: Encryption, login: (user: String, password: String)?,
     _ options: HTTPClient.Options
-  ) async throws -> [(address: String, reply: String)] {
-    try await Thread.attempt(name: "smtp") {
-      var options = options
-      options.alwaysTunnels = true
-      do {
-        let session = try SMTPSession(
-          "\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
-        // 3 is CURLUSESSL_ALL, which is an enum in the libcurl of Debian 12 and a macro in that of Debian 13.
-        if encryption == .starttls { try session.set(CURLOPT_USE_SSL, 3) }
-        if let login {
-          session.needsLogin = true
-          try session.set(CURLOPT_USERNAME, login.user)
-          try session.set(CURLOPT_PASSWORD, login.password)
-          try session.set(CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN")
-        }
-        return try session.perform(options)
-      } catch let error as HTTPClientError { throw Failure.transport(error) }
+  ) async throws -> [String: Failure] {
+    let submit: @Sendable (SMTPMessage) async throws -> Submission = { message in
+      try await Thread.attempt(name: "smtp") {
+        try message.submit(to: server, as: client, encryption, login: login, options)
+      }
+    }
+    let submission = try await submit(self)
+    return try await withThrowingTaskGroup(of: Submission.self) { group in
+      var failures = submission.failures
+      for recipient in submission.recipientsToSeparate {
+        failures[recipient] = nil
+        group.addTask { try await submit(SMTPMessage(from: from, to: [recipient], text: text)) }
+      }
+      for try await single in group { failures.merge(single.failures) { $1 } }
+      return failures
     }
   }
+
+  /// Submits the message in one transaction. Blocks.
+  private func submit(
+    to server: String, as client: String, _ encryption: Encryption, login: (user: String, password: String)?,
+    _ options: HTTPClient.Options
+  ) throws(HTTPClientError) -> Submission {
+    var options = options
+    options.alwaysTunnels = true
+    let session = try SMTPSession("\(encryption == .implicit ? "smtps" : "smtp")://\(server)/\(client)", self, options)
+    // 3 is CURLUSESSL_ALL, which is an enum in the libcurl of Debian 12 and a macro in that of Debian 13.
+    if encryption == .starttls { try session.set(CURLOPT_USE_SSL, 3) }
+    if let login {
+      session.needsLogin = true
+      try session.set(CURLOPT_USERNAME, login.user)
+      try session.set(CURLOPT_PASSWORD, login.password)
+      try session.set(CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN")
+    }
+    return session.perform(options)
+  }
+}
+
+/// The result of one SMTP transaction.
+private struct Submission: Sendable {
+  /// Why the message was not accepted, for each recipient that has not got it.
+  var failures: [String: SMTPMessage.Failure] = [:]
+  /// The recipients whose failure may be the fault of another recipient.
+  var recipientsToSeparate: [String] = []
 }
 
 /// The libcurl transfer that submits one message. It records the server's replies to tell why a submission failed.
@@ -98,27 +127,51 @@ private final class SMTPSession: CurlHandle {
     try check(aether_curl_set_data(easy, CURLOPT_HEADERFUNCTION, onLine), CURLOPT_HEADERFUNCTION)
   }
 
-  /// Runs the transfer, and returns the recipients that were refused.
-  func perform(_ options: HTTPClient.Options) throws -> [(address: String, reply: String)] {
+  /// Runs the transfer.
+  func perform(_ options: HTTPClient.Options) -> Submission {
     let code = curl_easy_perform(easy)
     // Closing the connection must not call back into a session that is being released.
     _ = aether_curl_set_data(easy, CURLOPT_HEADERFUNCTION, { _, size, count, _ in size * count })
-    // The reply 354 answers DATA, so the replies just before it are those to the recipients.
-    if let dataIndex = replies.firstIndex(where: { $0.hasPrefix("354") }), code == CURLE_OK {
-      let recipientReplies = replies[..<dataIndex].suffix(recipients.count)
-      return zip(recipients, recipientReplies).filter { !$1.hasPrefix("2") }.map { ($0, $1) }
+    let transactionReplies = repliesAfterSender
+    var submission = Submission()
+    for (recipient, reply) in zip(recipients, transactionReplies ?? []) where !reply.hasPrefix("2") {
+      submission.failures[recipient] = .recipientRefused(reply)
     }
-    if code == CURLE_OK { return [] }
-    let refusal = replies.last { ($0.hasPrefix("4") || $0.hasPrefix("5")) }
-    if needsLogin, replies.last?.hasPrefix("354") == true { throw SMTPMessage.Failure.login(nil) }
-    if code == CURLE_USE_SSL_FAILED { throw SMTPMessage.Failure.noStartTLS }
-    if code == CURLE_LOGIN_DENIED || isLoggingIn {
-      throw SMTPMessage.Failure.login(refusal.flatMap { Int($0.prefix(3)) })
-    }
-    if let refusal { throw SMTPMessage.Failure.refused(refusal) }
-    let facts = facts(code, hasAnswer: !replies.isEmpty)
-    throw HTTPClientError(CurlFailure.kind(facts, options), facts.message)
+    if code == CURLE_OK { return submission }
+
+    let remaining = recipients.filter { submission.failures[$0] == nil }
+    let contentRefusal = transactionReplies?.dropFirst(recipients.count).last(where: Self.isRefusal)
+    let failure = contentRefusal.map(SMTPMessage.Failure.contentRefused) ?? failure(code, options)
+    for recipient in remaining { submission.failures[recipient] = failure }
+    // A server has only one reply to the text for all recipients, and may hang or disconnect at any of them.
+    let suspects = contentRefusal == nil ? recipients : remaining
+    if transactionReplies != nil, !needsLogin, suspects.count > 1 { submission.recipientsToSeparate = remaining }
+    return submission
   }
+
+  /// The replies to the recipients, to DATA and to the text, or `nil` unless the server has accepted the sender.
+  private var repliesAfterSender: ArraySlice<String>? {
+    // The reply 220 greets or starts TLS, and 250 then answers EHLO. The reply 235 ends a login, and 221 answers QUIT.
+    let replies = replies.filter { !$0.hasPrefix("221") }
+    guard let greeting = replies.lastIndex(where: { $0.hasPrefix("220") }),
+      let hello = replies[greeting...].firstIndex(where: { $0.hasPrefix("250") })
+    else { return nil }
+    let transaction = replies[((replies.lastIndex { $0.hasPrefix("235") } ?? hello) + 1)...]
+    return transaction.first?.hasPrefix("2") == true ? transaction.dropFirst() : nil
+  }
+
+  /// Explains a failure that is not the refusal of a recipient or of the text.
+  private func failure(_ code: CURLcode, _ options: HTTPClient.Options) -> SMTPMessage.Failure {
+    let refusal = repliesAfterSender == nil ? replies.last(where: Self.isRefusal) : nil
+    if needsLogin, replies.last?.hasPrefix("354") == true { return .login(nil) }
+    if code == CURLE_USE_SSL_FAILED, refusal?.hasPrefix("4") != true { return .noStartTLS }
+    if code == CURLE_LOGIN_DENIED || isLoggingIn { return .login(refusal.flatMap { Int($0.prefix(3)) }) }
+    if let refusal { return .refused(refusal) }
+    let facts = facts(code, hasAnswer: !replies.isEmpty)
+    return .transport(HTTPClientError(CurlFailure.kind(facts, options), facts.message))
+  }
+
+  private static func isRefusal(_ reply: String) -> Bool { reply.hasPrefix("4") || reply.hasPrefix("5") }
 
   /// Whether the last reply answered a step of the login without accepting it. The reply 334 asks for such a step.
   private var isLoggingIn: Bool {
@@ -141,12 +194,12 @@ private final class SMTPSession: CurlHandle {
   private func receiveLine(_ line: UnsafeRawBufferPointer) -> Bool {
     replyBytes += line.count
     guard replyBytes <= Self.replyBytesMax else { return false }
-    guard line.count > 3, line[3] != UInt8(ascii: "-") else { return true }
+    // The head of a proxy's response arrives here too, and does not start with a digit.
+    guard line.count > 3, line[3] != UInt8(ascii: "-"), "2345".utf8.contains(line[0]) else { return true }
     replies.append(String(decoding: line.prefix { $0 != 13 && $0 != 10 }, as: UTF8.self))
     // The reply 235 accepts the login.
     if line.starts(with: "235".utf8) { needsLogin = false }
-    let isTemporaryFailure = line[0] == UInt8(ascii: "4")
     let wouldSendWithoutLogin = needsLogin && line.starts(with: "354".utf8)
-    return !isTemporaryFailure && !wouldSendWithoutLogin
+    return !wouldSendWithoutLogin
   }
 }

@@ -4,6 +4,7 @@ import type { ResourceProps } from "@/shell/registry";
 import { Age, Badge, type Column, counted, Empty, Facts, label, Section, Table } from "@/ui";
 
 interface Problem {
+  owner?: string;
   kind: string;
   name: string;
   rule: string;
@@ -20,17 +21,25 @@ interface Receiver {
 }
 
 interface Spec {
-  watch: { kinds?: string[]; names?: string[]; selector?: string };
+  watch: { owners?: string[]; kinds?: string[]; names?: string[]; selector?: string };
   when: Record<string, unknown>;
   webhook: unknown;
-  mail: { to: string[] };
+  mail: { to: string | string[] };
+  heartbeat: unknown;
+}
+
+/** The owner of nodes, and of everything else that belongs to no user. */
+const clusterOwner = "aether:cluster";
+
+/** Names what a problem is about. Only the owner's own resources and nodes have a page to link to. */
+function Subject({ problem: { owner, kind, name } }: { problem: Problem }) {
+  const isOthers = owner !== undefined && owner !== clusterOwner;
+  const text = `${kind.toLowerCase()} ${name}${isOthers ? ` of ${owner}` : ""}`;
+  return isOthers || !kindOf(kind) ? <>{text}</> : <a href={hrefOf({ kind, metadata: { name } })}>{text}</a>;
 }
 
 const columns: Column<Problem>[] = [
-  {
-    title: "Resource",
-    cell: ({ kind, name }) => <a href={hrefOf({ kind, metadata: { name } })}>{kind.toLowerCase()} {name}</a>,
-  },
+  { title: "Resource", cell: (problem) => <Subject problem={problem} /> },
   {
     title: "Rule",
     width: 140,
@@ -58,11 +67,21 @@ function Delivery({ receiver: { sentAt, error, failures = 1 } = {} }: { receiver
     : <>No notice was sent yet</>;
 }
 
+function Heartbeats({ status }: { status?: { since: string; error?: string } }) {
+  if (!status) return <>None was sent yet</>;
+  if (status.error) return <span className="bad">Failing: {status.error}</span>;
+  return (
+    <>
+      Accepted for <Age of={status.since} />
+    </>
+  );
+}
+
 export default function AlertSummary({ resource }: ResourceProps) {
-  const { problems = [], receivers = {} } = statusOf<"alerts">(
+  const { problems = [], receivers = {}, heartbeat: heartbeatStatus } = statusOf<"alerts">(
     resource,
   );
-  const { watch = {}, when, webhook, mail } = specOf<Spec>(resource);
+  const { watch = {}, when, webhook, mail, heartbeat } = specOf<Spec>(resource);
   const empty = <Empty title="No alerts are firing">Problems of the watched resources appear here.</Empty>;
   return (
     <>
@@ -82,13 +101,15 @@ export default function AlertSummary({ resource }: ResourceProps) {
             items={[
               ["Webhook", !!webhook && <Delivery key="webhook" receiver={receivers.webhook} />],
               ["Mail", mail && <Delivery key="mail" receiver={receivers.mail} />],
-              ["Mail goes to", mail?.to.join(", ")],
+              ["Mail goes to", mail && [mail.to].flat().join(", ")],
+              ["Heartbeat", !!heartbeat && <Heartbeats key="heartbeat" status={heartbeatStatus} />],
             ]}
           />
         </Section>
         <Section title="Watched">
           <Facts
             items={[
+              ["Owners", watch.owners?.map((owner) => (owner === "*" ? "All" : owner)).join(", ")],
               ["Kinds", watch.kinds?.join(", ") || "All"],
               ["Names", watch.names?.join(", ") || "All"],
               ["Labels", watch.selector],

@@ -6,12 +6,12 @@ import Model
 
 extension V1 {
   public enum Alert: ResourceKind {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Resources to watch, which must match every field. Default: all of the owner's resources.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Resource kinds, such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or prefixes followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Label selector, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"Conditions that fire the alert. Only the listed rules apply.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"Fires when a resource that should be ready has not been ready for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden.","type":"boolean"},"restarts":{"description":"Fires when a resource restarts repeatedly.","type":"object","additionalProperties":false,"properties":{"count":{"description":"Minimum number of restarts.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Time window for the count. The alert resolves after this long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"Fires when a resource was OOM-killed in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"Fires when a new version failed and was rolled back.","type":"boolean"},"votes":{"description":"Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed.","type":"boolean"},"phase":{"description":"Fires when a resource stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Phases, such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"How long the resource must stay in them.","type":["string","number"],"format":"duration","default":0}}}}},"console":{"description":"URL at which recipients reach the console, for links. Default: the daemon's address.","type":"string","minLength":1,"maxLength":2048},"groupWait":{"description":"How long to wait for more changes before sending a notification, and the minimum time between notifications.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notifications as JSON in POST requests.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notifications by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One or more recipient addresses.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"SMTP user name. Default: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"SMTP password. Default: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Resources to watch, which must match every field. Default: all of the owner's resources.","type":"object","additionalProperties":false,"properties":{"owners":{"description":"Owners whose resources are watched, or * for all. Only for administrators. Default: the alert's owner.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":255}},"kinds":{"description":"Resource kinds, such as Process or Job. Store, Token, JoinToken and Certificate are accepted too.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or prefixes followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Label selector, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"Conditions that fire the alert. Only the listed rules apply.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"Fires when a resource that should be ready has not been ready for this long. For administrators, that includes an unreachable node and etcd without a quorum.","type":["string","number"],"format":"duration"},"failed":{"description":"Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden.","type":"boolean"},"restarts":{"description":"Fires when a resource restarts repeatedly.","type":"object","additionalProperties":false,"properties":{"count":{"description":"Minimum number of restarts.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Time window for the count. The alert resolves after this long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"Fires when a resource was OOM-killed in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"Fires when a new version failed and was rolled back.","type":"boolean"},"expiring":{"description":"Fires when a token or certificate expires within this time, such as 14d.","type":["string","number"],"format":"duration"},"votes":{"description":"Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed.","type":"boolean"},"phase":{"description":"Fires when a resource stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Phases, such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"How long the resource must stay in them.","type":["string","number"],"format":"duration","default":0}}}}},"console":{"description":"URL at which recipients reach the console, for links. Default: the daemon's address.","type":"string","minLength":1,"maxLength":2048},"groupWait":{"description":"How long to wait for more changes before sending a notification, and the minimum time between notifications.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notifications in POST requests.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"auto: the format of the service that the URL belongs to, or else alertmanager. alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field. slack, discord, teams, ntfy: a message for that service.","type":"string","enum":["auto","alertmanager","text","slack","discord","teams","ntfy"],"default":"auto"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notifications by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One or more recipient addresses.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"SMTP user name. Default: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"SMTP password. Default: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"heartbeat":{"description":"Sends GET requests to an outside monitor, which reports when they stop.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name","x-refers-to":"Secret"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"every":{"description":"Interval between requests, from 1s to 24h.","type":["string","number"],"format":"duration","default":"1m"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}}}}"##)
     /// Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(watch: V1.Alert.Spec.Watch? = nil, when: V1.Alert.Spec.When? = nil, console: String? = nil, groupWait: JSON? = nil, repeat: JSON? = nil, webhook: V1.Alert.Spec.Webhook? = nil, mail: V1.Alert.Spec.Mail? = nil) {
+      public init(watch: V1.Alert.Spec.Watch? = nil, when: V1.Alert.Spec.When? = nil, console: String? = nil, groupWait: JSON? = nil, repeat: JSON? = nil, webhook: V1.Alert.Spec.Webhook? = nil, mail: V1.Alert.Spec.Mail? = nil, heartbeat: V1.Alert.Spec.Heartbeat? = nil) {
         object = [:]
         object.add("watch", watch)
         object.add("when", when)
@@ -20,8 +20,9 @@ extension V1 {
         object.add("repeat", `repeat`)
         object.add("webhook", webhook)
         object.add("mail", mail)
+        object.add("heartbeat", heartbeat)
       }
-      public enum Field: String, CaseIterable, Sendable { case watch, when, console, groupWait, `repeat`, webhook, mail }
+      public enum Field: String, CaseIterable, Sendable { case watch, when, console, groupWait, `repeat`, webhook, mail, heartbeat }
       /// Resources to watch, which must match every field. Default: all of the owner's resources.
       public var watch: V1.Alert.Spec.Watch? { get { object.value("watch") } set { object.set("watch", newValue) } }
       /// Conditions that fire the alert. Only the listed rules apply.
@@ -32,21 +33,26 @@ extension V1 {
       public var groupWait: Duration { object.value("groupWait", or: "30s") }
       /// Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.
       public var `repeat`: Duration? { object.value("repeat") }
-      /// Sends notifications as JSON in POST requests.
+      /// Sends notifications in POST requests.
       public var webhook: V1.Alert.Spec.Webhook? { get { object.value("webhook") } set { object.set("webhook", newValue) } }
       /// Sends notifications by SMTP.
       public var mail: V1.Alert.Spec.Mail? { get { object.value("mail") } set { object.set("mail", newValue) } }
+      /// Sends GET requests to an outside monitor, which reports when they stop.
+      public var heartbeat: V1.Alert.Spec.Heartbeat? { get { object.value("heartbeat") } set { object.set("heartbeat", newValue) } }
       public struct Watch: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(kinds: [String]? = nil, names: [String]? = nil, selector: String? = nil) {
+        public init(owners: [String]? = nil, kinds: [String]? = nil, names: [String]? = nil, selector: String? = nil) {
           object = [:]
+          object.add("owners", owners)
           object.add("kinds", kinds)
           object.add("names", names)
           object.add("selector", selector)
         }
-        public enum Field: String, CaseIterable, Sendable { case kinds, names, selector }
-        /// Resource kinds, such as Process or Job.
+        public enum Field: String, CaseIterable, Sendable { case owners, kinds, names, selector }
+        /// Owners whose resources are watched, or * for all. Only for administrators. Default: the alert's owner.
+        public var owners: [String] { get { object.value("owners", or: nil) } set { object.set("owners", newValue) } }
+        /// Resource kinds, such as Process or Job. Store, Token, JoinToken and Certificate are accepted too.
         public var kinds: [String] { get { object.value("kinds", or: nil) } set { object.set("kinds", newValue) } }
         /// Names, or prefixes followed by *, such as shop/*.
         public var names: [String] { get { object.value("names", or: nil) } set { object.set("names", newValue) } }
@@ -56,18 +62,19 @@ extension V1 {
       public struct When: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(notReady: JSON? = nil, failed: Bool? = nil, restarts: V1.Alert.Spec.When.Restarts? = nil, outOfMemory: Bool? = nil, rolledBack: Bool? = nil, votes: Bool? = nil, phase: V1.Alert.Spec.When.Phase? = nil) {
+        public init(notReady: JSON? = nil, failed: Bool? = nil, restarts: V1.Alert.Spec.When.Restarts? = nil, outOfMemory: Bool? = nil, rolledBack: Bool? = nil, expiring: JSON? = nil, votes: Bool? = nil, phase: V1.Alert.Spec.When.Phase? = nil) {
           object = [:]
           object.add("notReady", notReady)
           object.add("failed", failed)
           object.add("restarts", restarts)
           object.add("outOfMemory", outOfMemory)
           object.add("rolledBack", rolledBack)
+          object.add("expiring", expiring)
           object.add("votes", votes)
           object.add("phase", phase)
         }
-        public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, votes, phase }
-        /// Fires when a resource that should be ready has not been ready for this long.
+        public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, expiring, votes, phase }
+        /// Fires when a resource that should be ready has not been ready for this long. For administrators, that includes an unreachable node and etcd without a quorum.
         public var notReady: Duration? { object.value("notReady") }
         /// Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden.
         public var failed: Bool? { get { object.value("failed") } set { object.set("failed", newValue) } }
@@ -77,6 +84,8 @@ extension V1 {
         public var outOfMemory: Bool? { get { object.value("outOfMemory") } set { object.set("outOfMemory", newValue) } }
         /// Fires when a new version failed and was rolled back.
         public var rolledBack: Bool? { get { object.value("rolledBack") } set { object.set("rolledBack", newValue) } }
+        /// Fires when a token or certificate expires within this time, such as 14d.
+        public var expiring: Duration? { object.value("expiring") }
         /// Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed.
         public var votes: Bool? { get { object.value("votes") } set { object.set("votes", newValue) } }
         /// Fires when a resource stays in certain phases.
@@ -126,8 +135,8 @@ extension V1 {
         public var url: TextOr<V1.Alert.Spec.Webhook.Url> { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
         /// Sent as Authorization: Bearer.
         public var token: V1.Alert.Spec.Webhook.Token? { get { object.value("token") } set { object.set("token", newValue) } }
-        /// alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.
-        public var format: V1.Alert.Spec.Webhook.Format { get { object.value("format", or: "alertmanager") } set { object.set("format", newValue) } }
+        /// auto: the format of the service that the URL belongs to, or else alertmanager. alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field. slack, discord, teams, ntfy: a message for that service.
+        public var format: V1.Alert.Spec.Webhook.Format { get { object.value("format", or: "auto") } set { object.set("format", newValue) } }
         /// CA certificates in PEM to trust instead of the node's.
         public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
         /// Allows the server to be this node or on a private network. Needs permission to use the node's network.
@@ -148,8 +157,13 @@ extension V1 {
         }
         public typealias Token = V1.Alert.Spec.Webhook.Url
         public enum Format: String, StringEnum {
+          case auto = "auto"
           case alertmanager = "alertmanager"
           case text = "text"
+          case slack = "slack"
+          case discord = "discord"
+          case teams = "teams"
+          case ntfy = "ntfy"
         }
       }
       public struct Mail: Fields {
@@ -190,13 +204,38 @@ extension V1 {
         }
         public typealias Password = V1.Alert.Spec.Webhook.Url
       }
+      public struct Heartbeat: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(url: TextOr<V1.Alert.Spec.Heartbeat.Url>, token: V1.Alert.Spec.Heartbeat.Token? = nil, every: JSON? = nil, authority: String? = nil, private: Bool? = nil) {
+          object = [:]
+          object.add("url", url)
+          object.add("token", token)
+          object.add("every", every)
+          object.add("authority", authority)
+          object.add("private", `private`)
+        }
+        public enum Field: String, CaseIterable, Sendable { case url, token, every, authority, `private` }
+        /// An https or http URL, or a reference to a secret that holds one.
+        public var url: TextOr<V1.Alert.Spec.Heartbeat.Url> { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
+        /// Sent as Authorization: Bearer.
+        public var token: V1.Alert.Spec.Heartbeat.Token? { get { object.value("token") } set { object.set("token", newValue) } }
+        /// Interval between requests, from 1s to 24h.
+        public var every: Duration { object.value("every", or: "1m") }
+        /// CA certificates in PEM to trust instead of the node's.
+        public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
+        /// Allows the server to be this node or on a private network. Needs permission to use the node's network.
+        public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
+        public typealias Url = V1.Alert.Spec.Webhook.Url
+        public typealias Token = V1.Alert.Spec.Webhook.Url
+      }
     }
     public static let kind = "Alert"
     /// Phases: Ready, Firing, Degraded
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Alert.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, firing: Int64? = nil, problems: [V1.Alert.Status.Problem]? = nil, receivers: Members<V1.AlertReceiver>? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Alert.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, firing: Int64? = nil, problems: [V1.Alert.Status.Problem]? = nil, receivers: Members<V1.AlertReceiver>? = nil, heartbeat: V1.Alert.Status.Heartbeat? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -212,8 +251,9 @@ extension V1 {
         object.add("firing", firing)
         object.add("problems", problems)
         object.add("receivers", receivers)
+        object.add("heartbeat", heartbeat)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, firing, problems, receivers }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, firing, problems, receivers, heartbeat }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -235,6 +275,7 @@ extension V1 {
       public var firing: Int64 { get { object.value("firing", or: 0) } set { object.set("firing", newValue) } }
       public var problems: [V1.Alert.Status.Problem] { get { object.value("problems", or: nil) } set { object.set("problems", newValue) } }
       public var receivers: Members<V1.AlertReceiver> { get { object.value("receivers", or: nil) } set { object.set("receivers", newValue) } }
+      public var heartbeat: V1.Alert.Status.Heartbeat? { get { object.value("heartbeat") } set { object.set("heartbeat", newValue) } }
       public struct Usage: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
@@ -255,8 +296,9 @@ extension V1 {
       public struct Problem: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(kind: String, name: String, rule: V1.Alert.Status.Problem.Rule, state: V1.Alert.Status.Problem.State, message: String, details: String? = nil, since: Timestamp, changedAt: Timestamp, until: Timestamp? = nil, told: Members<V1.Alert.Status.Problem.ToldValue>) {
+        public init(owner: String? = nil, kind: String, name: String, rule: V1.Alert.Status.Problem.Rule, state: V1.Alert.Status.Problem.State, message: String, details: String? = nil, since: Timestamp, changedAt: Timestamp, until: Timestamp? = nil, told: Members<V1.Alert.Status.Problem.ToldValue>) {
           object = [:]
+          object.add("owner", owner)
           object.add("kind", kind)
           object.add("name", name)
           object.add("rule", rule)
@@ -268,7 +310,9 @@ extension V1 {
           object.add("until", until)
           object.add("told", told)
         }
-        public enum Field: String, CaseIterable, Sendable { case kind, name, rule, state, message, details, since, changedAt, until, told }
+        public enum Field: String, CaseIterable, Sendable { case owner, kind, name, rule, state, message, details, since, changedAt, until, told }
+        /// Absent for the alert's own owner
+        public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
         public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
         public var rule: V1.Alert.Status.Problem.Rule { get { object.value("rule", or: nil) } set { object.set("rule", newValue) } }
@@ -280,7 +324,7 @@ extension V1 {
         public var changedAt: Timestamp { get { object.value("changedAt", or: nil) } set { object.set("changedAt", newValue) } }
         /// When the problem resolves automatically
         public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
-        /// What each receiver was last notified of
+        /// What each receiver was last notified of. While the recipients of mail differ in that, each has its own entry, mail:ADDRESS.
         public var told: Members<V1.Alert.Status.Problem.ToldValue> { get { object.value("told", or: nil) } set { object.set("told", newValue) } }
         public enum Rule: String, StringEnum {
           case failed = "Failed"
@@ -295,6 +339,10 @@ extension V1 {
           case voteExpiring = "VoteExpiring"
           case voteFailed = "VoteFailed"
           case override = "Override"
+          case noQuorum = "NoQuorum"
+          case expiring = "Expiring"
+          case expired = "Expired"
+          case forbidden = "Forbidden"
           case test = "Test"
         }
         public enum State: String, StringEnum {
@@ -302,6 +350,20 @@ extension V1 {
           case resolved = "resolved"
         }
         public typealias ToldValue = V1.Alert.Status.Problem.State
+      }
+      public struct Heartbeat: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(since: Timestamp, error: String? = nil) {
+          object = [:]
+          object.add("since", since)
+          object.add("error", error)
+        }
+        public enum Field: String, CaseIterable, Sendable { case since, error }
+        /// When the monitor began to accept heartbeats, or to fail
+        public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
+        /// Absent if the monitor accepted the last heartbeat
+        public var error: String? { get { object.value("error") } set { object.set("error", newValue) } }
       }
     }
   }

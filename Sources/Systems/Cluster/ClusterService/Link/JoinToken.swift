@@ -2,6 +2,7 @@ import Bytes
 import Clocks
 import ClusterAPI
 import Crypto
+import Gateway
 import JSON
 import Model
 import Store
@@ -115,6 +116,16 @@ struct TokenRecord: Sendable {
     }
     try await store.writeEach(expired.map { .delete($0.resource.key) })
     return all.filter { !$0.hasExpired }
+  }
+
+  /// Returns the tokens with which a node can still join. It does not write, so it also works while etcd is down.
+  static func usable(in store: ResourceStore) async throws -> [ExpiringCredential] {
+    let records = try await store.all(kind: kind, owner: NodeRecord.owner).compactMap { TokenRecord($0) }
+    return records.filter { $0.usesLeft > 0 && !$0.hasExpired }.map { record in
+      ExpiringCredential(
+        .joinToken, name: record.resource.metadata.name, createdAt: record.resource.metadata.createdAt,
+        expiresAt: record.spec.expiresAt)
+    }
   }
 
   static func find(_ id: String, in store: ResourceStore) async throws -> TokenRecord? {

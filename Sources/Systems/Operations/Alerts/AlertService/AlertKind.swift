@@ -21,13 +21,19 @@ enum AlertKind {
       PrinterColumn("MESSAGE", "status.message"),
     ],
     validate: { (resource, _) throws(APIError) in try AlertSpec(resource.spec).checkAuthorities() },
-    rights: { resource in
-      let spec = Typed<V1.Alert>(expecting: resource).spec
-      return [("webhook", spec.webhook?.private), ("mail", spec.mail?.private)].filter {
-        $0.1 == true
-      }
-      .map { .init("spec.\($0.0).private", .namespace("network")) }
-    })
+    rights: { rights(Typed<V1.Alert>(expecting: $0).spec) })
+
+  private static func rights(_ spec: V1.Alert.Spec) -> [NodeRight.Request] {
+    var requests: [NodeRight.Request] = []
+    if spec.watch?.has(.owners) == true { requests.append(.init("spec.watch.owners", .otherOwners)) }
+    let receivers = [
+      ("webhook", spec.webhook?.private), ("mail", spec.mail?.private), ("heartbeat", spec.heartbeat?.private),
+    ]
+    for (field, isPrivate) in receivers where isPrivate == true {
+      requests.append(.init("spec.\(field).private", .namespace("network")))
+    }
+    return requests
+  }
 
   /// Notices tell of what it watches, and receivers get the values of its secrets. As a kind or in a name, `*` is matched
   /// only by a rule that covers everything that it stands for.
@@ -36,7 +42,10 @@ enum AlertKind {
     let watch = spec.watch ?? .empty
     let kinds = watch.has(.kinds) ? watch.kinds : ["*"]
     let names = watch.has(.names) ? watch.names : ["*"]
-    let secrets = [spec.webhook?.url.value, spec.webhook?.token, spec.mail?.password]
+    let secrets = [
+      spec.webhook?.url.value, spec.webhook?.token, spec.mail?.password, spec.heartbeat?.url.value,
+      spec.heartbeat?.token,
+    ]
     return kinds.flatMap { kind in names.map { (AccessAction.get, kind, $0) } }
       + secrets.compactMap { $0?.secret }.map { (AccessAction.get, V1.Secret.kind, $0) }
   }

@@ -11,7 +11,7 @@ import Secrets
 import Store
 import Synchronization
 
-/// Alerts: a ``Watcher`` for each.
+/// Runs the alerts: a ``Watcher`` for each of them on the leader, and a ``QuorumWatcher`` on every control plane.
 public final class AlertService: Service {
   // The control loop makes cores only for the kinds of drivers.
   public static let kinds = [ControlledKind(AlertKind.definition)]
@@ -19,11 +19,13 @@ public final class AlertService: Service {
 
   private let store: ResourceStore
   private let secrets: (any SecretSource)?
-  /// Known before the first request.
-  private let served = Mutex<(kinds: [String], courier: Courier)?>(nil)
+  private let runtimeFolder: String
+  /// The environment of alerts, which is known before the first request.
+  private let served = Mutex<AlertEnvironment?>(nil)
 
   public init(_ settings: AlertSettings, _ context: ServiceContext) async throws {
     store = context.store
+    runtimeFolder = context.folders.runtime + "/alerts"
     secrets = context.service((any SecretSource).self)
   }
 
@@ -33,7 +35,7 @@ public final class AlertService: Service {
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     guard let alert = Typed<V1.Alert>(resource) else { return resource }
-    let kinds = served.withLock { $0?.kinds } ?? []
+    let kinds = (served.withLock { $0?.kinds } ?? []) + Subject.otherKinds
     for (index, kind) in (alert.spec.watch?.kinds ?? []).enumerated() where !kinds.contains(kind) {
       throw .invalid("spec.watch.kinds[\(index)]", "is \"\(kind)\"", accepted: kinds.joined(separator: ", "))
     }
@@ -67,36 +69,46 @@ public final class AlertService: Service {
   }
 
   private func test(_ alert: Resource) async throws -> [JSON] {
-    guard let courier = served.withLock({ $0?.courier }) else { throw APIError(.unavailable, "the daemon is starting") }
-    let (spec, now) = (try AlertSpec(alert.spec), Timestamp.now())
+    guard let sender = served.withLock({ $0?.sender }) else { throw APIError(.unavailable, "the daemon is starting") }
+    let spec = try AlertSpec(alert.spec)
+    let now = Timestamp.now()
     let problem = Problem(
       subject: Subject(kind: alert.kind, name: alert.metadata.name), rule: .test,
       message: "sends this as a test; nothing is wrong", since: now, changedAt: now)
-    var results: [JSON] = []
-    for channel in spec.channels {
-      let error: String? =
-        switch await courier.deliver(Notice(problems: [problem]), of: alert.key, spec, to: channel) {
-        case .accepted(let refused): refused
-        case .failed(let message): message
-        }
-      results.append(V1.AlertTest.Item(receiver: channel.rawValue, error: error).json)
+    var results: [V1.AlertTest.Item] = []
+    for channel in Channel.allCases {
+      let recipients = spec.recipients.filter { $0.channel == channel }
+      guard !recipients.isEmpty else { continue }
+      let delivery = Delivery(notice: Notice(problems: [problem]), recipients: recipients)
+      let outcomes = await sender.deliver(delivery, of: alert.key, spec)
+      results.append(.init(receiver: channel.rawValue, error: recipients.compactMap { outcomes[$0]?.message }.first))
     }
-    return results
+    if let heartbeat = spec.heartbeat {
+      let error = await heartbeat.send(owner: alert.metadata.owner, sender)
+      results.append(.init(receiver: Heartbeat.receiverName, error: error?.message))
+    }
+    return results.map(\.json)
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    let kinds = gateway.kinds.kinds.map(\.kind)
-    let courier = Courier(secrets: secrets, url: gateway.configuration.origin)
-    served.withLock { $0 = (kinds, courier) }
-    let task = Task { if await gateway.membership.leadership() { await supervise(kinds, courier) } }
+    let environment = AlertEnvironment(
+      store: store, kinds: gateway.kinds.kinds.map(\.kind), access: gateway.access,
+      credentialSources: gateway.services.compactMap { $0 as? any CredentialSource },
+      sender: AlertSender(secrets: secrets, url: gateway.configuration.origin))
+    served.withLock { $0 = environment }
+    let node = gateway.membership.node ?? AlertSender.hostName
+    let tasks = [
+      Task { if await gateway.membership.leadership() { await supervise(environment) } },
+      Task { await QuorumWatcher(node: node, folder: runtimeFolder, environment).run() },
+    ]
     return {
-      task.cancel()
-      await task.value
+      for task in tasks { task.cancel() }
+      for task in tasks { await task.value }
     }
   }
 
   /// Starts a watcher for each alert; it ends by itself when that is deleted.
-  private func supervise(_ kinds: [String], _ courier: Courier) async {
+  private func supervise(_ environment: AlertEnvironment) async {
     await withDiscardingTaskGroup { [store] group in
       let appeared = AsyncStream.makeStream(of: Resource.self)
       group.addTask {
@@ -104,7 +116,7 @@ public final class AlertService: Service {
         appeared.continuation.finish()
       }
       for await alert in appeared.stream {
-        group.addTask { await Watcher(alert, store: store, kinds: kinds, courier: courier).run() }
+        group.addTask { await Watcher(alert, environment).run() }
       }
     }
   }

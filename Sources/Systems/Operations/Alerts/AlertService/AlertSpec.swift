@@ -2,12 +2,13 @@ import JSON
 import Model
 import OperationsSchema
 
-enum Channel: String, Sendable, CaseIterable { case webhook, mail }
-
 /// The specification of an alert, with every default filled in (schemas/alert.json).
 struct AlertSpec: Sendable {
-  /// This and the next: empty for all.
+  /// The owners to watch, which is empty for only the owner of the alert.
+  var owners: [String]
+  /// The kinds to watch, which is empty for all.
   var kinds: [String]
+  /// The names to watch, which is empty for all.
   var names: [String]
   var selector: LabelSelector
   var notReady: Duration?
@@ -16,6 +17,7 @@ struct AlertSpec: Sendable {
   var outOfMemory: Bool
   var rolledBack: Bool
   var votes: Bool
+  var expiring: Duration?
   /// For links, without a final slash.
   var console: String?
   var phase: (names: [String], duration: Duration)?
@@ -23,10 +25,15 @@ struct AlertSpec: Sendable {
   var repeatAfter: Duration?
   var webhook: Webhook?
   var mail: Mail?
+  var heartbeat: Heartbeat?
 
   init(_ json: JSON) throws(APIError) {
     let spec = V1.Alert.Spec(json)
     let watch = spec.watch ?? .empty
+    owners = watch.owners
+    for (index, owner) in owners.enumerated() where owner != "*" && owner.contains("*") {
+      throw .invalid("spec.watch.owners[\(index)]", "is a pattern", accepted: "the name of a user or team, or * alone")
+    }
     kinds = watch.kinds
     names = watch.names
     for (index, name) in names.enumerated()
@@ -43,13 +50,16 @@ struct AlertSpec: Sendable {
     rolledBack = spec.when.rolledBack == true
     votes = spec.when.votes == true
     console = spec.console.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
-    if let console, Webhook.Receiver(console) == nil || console.contains(where: "#?".contains) {
+    if let console, HTTPEndpoint.Target(console) == nil || console.contains(where: "#?".contains) {
       throw .invalid("spec.console", "is not a URL", accepted: "https://HOST[:PORT][/PATH]")
     }
     restarts = spec.when.restarts.map { (Int($0.count), $0.within) }
     if restarts?.within == .zero { throw .invalid("spec.when.restarts.within", "is 0", accepted: "a time such as 10m") }
     phase = spec.when.phase.map { ($0.in.map { $0.lowercased() }, $0.for) }
-    guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil || votes else {
+    expiring = spec.when.expiring
+    if expiring == .zero { throw .invalid("spec.when.expiring", "is 0", accepted: "a time such as 14d") }
+    let hasTimedRule = notReady != nil || restarts != nil || phase != nil || expiring != nil
+    guard hasTimedRule || failed || outOfMemory || rolledBack || votes else {
       throw .invalid("spec.when", "enables no rule", accepted: "the rules that apply; the others are off")
     }
     groupWait = spec.groupWait
@@ -59,21 +69,30 @@ struct AlertSpec: Sendable {
     }
     webhook = try spec.webhook.map(Webhook.init)
     mail = try spec.mail.map(Mail.init)
-    guard !channels.isEmpty else { throw .invalid("spec", "has no receiver", accepted: "webhook, mail, or both") }
+    heartbeat = try spec.heartbeat.map(Heartbeat.init)
+    guard !recipients.isEmpty || heartbeat != nil else {
+      throw .invalid("spec", "has no receiver", accepted: "one or more of webhook, mail and heartbeat")
+    }
   }
 
-  var channels: [Channel] { (webhook == nil ? [] : [.webhook]) + (mail == nil ? [] : [.mail]) }
+  var recipients: [Recipient] { (webhook == nil ? [] : [.webhook]) + (mail?.to ?? []).map(Recipient.mailbox) }
 
   func watches(_ resource: Resource) -> Bool {
-    let name = resource.metadata.name
-    return (kinds.isEmpty || kinds.contains(resource.kind)) && selector.matches(resource.metadata.labels)
-      && (names.isEmpty || names.contains { $0.hasSuffix("*") ? name.hasPrefix($0.dropLast()) : name == $0 })
+    watches(kind: resource.kind, name: resource.metadata.name, labels: resource.metadata.labels)
+  }
+
+  /// Returns whether something matches `spec.watch`, whoever owns it.
+  func watches(kind: String, name: String, labels: [String: String] = [:]) -> Bool {
+    let matchesKind = kinds.isEmpty || kinds.contains(kind)
+    let matchesName = names.isEmpty || names.contains { $0.hasSuffix("*") ? name.hasPrefix($0.dropLast()) : name == $0 }
+    return matchesKind && matchesName && selector.matches(labels)
   }
 
   func checkAuthorities() throws(APIError) {
-    for (channel, path) in [(Channel.webhook, webhook?.path), (.mail, mail?.path)] {
+    let paths = [("webhook", webhook?.endpoint.path), ("mail", mail?.path), ("heartbeat", heartbeat?.endpoint.path)]
+    for (field, path) in paths {
       guard let path, path.authority != nil, (try? path.tls()) == nil else { continue }
-      throw .invalid("spec.\(channel.rawValue).authority", "holds no certificate", accepted: "certificates in PEM")
+      throw .invalid("spec.\(field).authority", "holds no certificate", accepted: "certificates in PEM")
     }
   }
 }

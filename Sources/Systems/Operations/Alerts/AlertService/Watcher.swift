@@ -1,157 +1,162 @@
 import Async
-import ClusterAPI
 import Control
+import Gateway
 import JSON
 import Logging
 import Model
 import Store
-import System
 
-/// Runs one alert: feeds its core with the changes of its owner's resources, sends what is due, and stores the status.
+/// Feeds one alert with the resources, disks and credentials that it watches. It runs on the leader.
 actor Watcher {
-  private static let diskInterval = Duration.seconds(10)
-  private static let retryDelay = Duration.seconds(2)
-  /// Changes that come faster are handled together.
-  private static let pause = Duration.milliseconds(20)
+  /// How often it reads what announces no changes: disks, credentials and the roles of the owner.
+  private static let pollInterval = Duration.seconds(10)
+
+  /// The result of listing the watched resources.
+  private struct Listing {
+    var generation: Int64
+    var scope: WatchScope
+    /// The revision of the store before the list.
+    var start: Int64
+    /// The revisions of the listed resources that were written after `start`.
+    var later: [ResourceKey: Int64]
+
+    func contains(_ change: Change) -> Bool { change.revision <= later[change.resource.key] ?? start }
+  }
 
   private let key: ResourceKey
   private let uid: String
-  private let store: ResourceStore
-  private let kinds: [String]
-  private let courier: Courier
+  private let environment: AlertEnvironment
+  private let notifier: Notifier
   private let logger = Logger("alerts")
-  private var core: AlertCore?
-  private var stored: JSON = [:]
-  private var deliveries: [Channel: Task<Void, Never>] = [:]
-  private let steps = WorkQueue<Never>()
+  private var store: ResourceStore { environment.store }
 
-  init(_ alert: Resource, store: ResourceStore, kinds: [String], courier: Courier) {
-    (key, uid) = (alert.key, alert.metadata.uid)
-    self.store = store
-    self.kinds = kinds
-    self.courier = courier
+  init(_ alert: Resource, _ environment: AlertEnvironment) {
+    let key = alert.key
+    let uid = alert.metadata.uid
+    self.key = key
+    self.uid = uid
+    self.environment = environment
+    notifier = Notifier(key, environment) { status in
+      do throws(StoreError) { try await environment.store.updateStatus(key, uid: uid, status: status) } catch {
+        switch error {
+        case .notFound, .replaced: break
+        default: throw error
+        }
+      }
+    }
   }
 
-  /// Until the alert is deleted, or the task is cancelled.
+  /// Runs until the alert is deleted or the task is cancelled.
   func run() async {
-    let following = Task { await follow() }
-    let measuring = Task {
-      while (try? await Task.sleep(for: Watcher.diskInterval)) != nil { observeDisks(await disks()) }
+    let watching = Task {
+      await watch()
+      notifier.finish()
     }
-    await steps.run(pause: Watcher.pause) { _ in await step()?.timeToSleep }
-    for task in [following, measuring] + deliveries.values { task.cancel() }
-    await following.value
-    // What was accepted in the last moment must not be sent again.
-    await save(at: .now())
+    await notifier.run()
+    watching.cancel()
+    await watching.value
   }
 
-  /// The pressure on the disk of each node.
-  private func disks() async -> [String: String?] {
-    let nodes = ((try? await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)) ?? []).map(NodeRecord.init)
-    var disks = Dictionary(nodes.map { ($0.name, $0.diskPressure) }) { $1 }
-    // With a full disk the leader may be unable to store that.
-    let own = nodes.first { $0.role == .leader }?.name ?? Courier.hostName
-    disks[own] = .some(DiskSpace.pressure(at: store.path))
-    return disks
-  }
-
-  private func observeDisks(_ disks: [String: String?]) {
-    let known = core?.symptoms.all.filter { $1[.diskPressure] != nil }.map(\.key.name) ?? []
-    for node in Set(known).union(disks.keys)
-    where core?.symptoms.observeDisk(of: node, pressure: disks[node] ?? nil, at: .now()) == true { steps.wake() }
-  }
-
-  /// - Returns: when to call it again at the latest.
-  private func step() async -> Timestamp? {
-    let now = Timestamp.now()
-    core?.advance(to: now)
-    guard let present = core else { return nil }
-    for channel in present.spec.channels where deliveries[channel] == nil {
-      guard let notice = present.notice(for: channel, at: now) else { continue }
-      deliveries[channel] = Task {
-        var error: String?
-        switch await courier.deliver(notice, of: key, present.spec, to: channel) {
-        case .accepted(nil): break
-        case .accepted(let refused?):
-          logger.warning(
-            "a notice was not delivered to a recipient", ["resource": .init(key), "error": .string(refused)])
-        case .failed(let message): error = message
+  /// Follows the store, and starts again from a list whenever the privilege of the owner changes.
+  private func watch() async {
+    var privilegeHasChanged = true
+    while privilegeHasChanged, !Task.isCancelled {
+      let privilege = Privilege(of: key.owner, environment.access)
+      privilegeHasChanged = await withTaskGroup(of: Bool.self) { group in
+        group.addTask {
+          await self.follow(privilege)
+          return false
         }
-        core?.noteDelivery(of: notice, to: channel, error: error, at: .now())
-        deliveries[channel] = nil
-        steps.wake()
+        group.addTask { await self.poll(while: privilege) }
+        defer { group.cancelAll() }
+        return await group.next() ?? false
       }
     }
-    // Also when the disk is full, notices are sent.
-    return await save(at: now) ? present.wakeAt(after: now) : now + Watcher.retryDelay
   }
 
-  @discardableResult
-  private func save(at now: Timestamp) async -> Bool {
-    guard let status = core?.status(at: now), status != stored else { return true }
-    do { stored = try await store.updateStatus(key, uid: uid, status: status).status } catch {
-      switch error {
-      case .notFound, .replaced: break
-      default:
-        logger.error("cannot store the status", ["resource": .init(key), "error": .string(error.description)])
-        return false
+  /// Reads disks and credentials regularly. Returns `true` when the privilege has changed, and `false` if cancelled.
+  private func poll(while privilege: Privilege) async -> Bool {
+    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+      guard let core = await notifier.core else { continue }
+      // The notifier may have seen a change that has been undone since.
+      let isCurrent = core.symptoms.scope.privilege == privilege
+      guard isCurrent, Privilege(of: key.owner, environment.access) == privilege else { return true }
+      // After a failed read the symptoms stay as they are, since nothing is known to be resolved.
+      if let pressures = try? await environment.diskPressures() {
+        await notifier.update { $0.observeDisks(pressures, at: $1) }
+      }
+      if core.spec.expiring != nil, let credentials = try? await environment.credentials() {
+        await notifier.update { $0.observeCredentials(credentials, at: $1) }
       }
     }
-    return true
+    return false
   }
 
-  private func follow() async {
-    defer { steps.finish() }
-    var listed: Listed = (0, [:])
-    await store.follow(ChangeFilter(owner: key.owner), logger: logger) {
-      listed = try await list()
+  private func follow(_ privilege: Privilege) async {
+    var listing: Listing?
+    await store.follow(privilege == .user ? ChangeFilter(owner: key.owner) : .all, logger: logger) {
+      listing = try await list(privilege)
     } take: { changes in
-      for change in changes where change.revision > listed.later[change.resource.key] ?? listed.start {
-        let resource = change.resource
-        if resource.key == key {
-          guard resource.metadata.generation != core?.generation || resource.isDeleting || change.type == .deleted
-          else {
-            continue
+      if let current = listing, changes.contains(where: { changesAlert($0, since: current) }) {
+        listing = try await list(privilege)
+      }
+      guard let listing else { return }
+      let watched = changes.filter { change in
+        change.resource.key != key && listing.scope.includes(owner: change.resource.metadata.owner)
+          && !listing.contains(change) && environment.kinds.contains(change.resource.kind)
+      }
+      guard !watched.isEmpty else { return }
+      await notifier.update { symptoms, now in
+        for change in watched {
+          if change.type == .deleted {
+            symptoms.forget(symptoms.scope.subject(of: change.resource))
+          } else {
+            symptoms.observe(change.resource, at: now)
           }
-          listed = try await list()
-        } else if change.type == .deleted {
-          core?.symptoms.forget(Subject(kind: resource.kind, name: resource.metadata.name))
-        } else {
-          core?.symptoms.observe(resource, at: .now())
         }
-        steps.wake()
       }
     }
   }
 
-  /// The revision before a list, and the revisions in it that are after that.
-  private typealias Listed = (start: Int64, later: [ResourceKey: Int64])
+  /// Returns whether a change gives the alert another spec or deletes it.
+  private func changesAlert(_ change: Change, since listing: Listing) -> Bool {
+    let resource = change.resource
+    guard resource.key == key, !listing.contains(change) else { return false }
+    return resource.metadata.generation != listing.generation || resource.isDeleting || change.type == .deleted
+  }
 
-  /// Reads the alert and what it watches, or ends the steps if it is deleted.
-  private func list() async throws -> Listed {
+  /// Reads the alert and all that it watches. If the alert is deleted, it ends the notifier and returns `nil`.
+  private func list(_ privilege: Privilege) async throws -> Listing? {
     let start = store.revision
     let alert = try await store.find(key).flatMap { $0.metadata.uid == uid ? $0 : nil }
     guard let alert, !alert.isDeleting else {
       if alert != nil { try await store.removeFinalizer(key, KindDefinition.nodeFinalizer, uid: uid) }
-      steps.finish()
-      return (start, [:])
+      notifier.finish()
+      return nil
     }
-    let disks = await disks()
     let spec = try AlertSpec(alert.spec)
+    let scope = WatchScope(owner: key.owner, requestedOwners: spec.owners, privilege: privilege)
+    let resources = try await resources(watchedBy: spec, in: scope)
+    let pressures = try await environment.diskPressures()
+    let credentials = spec.expiring == nil ? [] : try await environment.credentials()
+    let generation = alert.metadata.generation
+    await notifier.load(spec, generation: generation, status: alert.status, privilege: privilege) { symptoms, now in
+      symptoms.keepOnly(Set(resources.map(scope.subject(of:))))
+      for resource in resources { symptoms.observe(resource, isListed: true, at: now) }
+      symptoms.observeDisks(pressures, at: now)
+      symptoms.observeCredentials(credentials, at: now)
+    }
+    let later = ([alert] + resources).filter { $0.metadata.revision > start }.map { ($0.key, $0.metadata.revision) }
+    return Listing(generation: generation, scope: scope, start: start, later: Dictionary(later, uniquingKeysWith: max))
+  }
+
+  private func resources(watchedBy spec: AlertSpec, in scope: WatchScope) async throws -> [Resource] {
     var resources: [Resource] = []
-    for kind in spec.kinds.isEmpty ? kinds : spec.kinds {
-      resources += try await store.all(kind: kind, owner: key.owner).filter { $0.key != key }
+    for kind in environment.kinds where spec.kinds.isEmpty || spec.kinds.contains(kind) {
+      for owner in scope.ownersToList {
+        resources += try await store.all(kind: kind, owner: owner).filter { $0.key != key }
+      }
     }
-    let now = Timestamp.now()
-    if core?.generation != alert.metadata.generation {
-      let status = core?.status(at: now) ?? alert.status
-      core = AlertCore(spec, generation: alert.metadata.generation, status: status)
-    }
-    core?.symptoms.keepOnly(Set(resources.map { Subject(kind: $0.kind, name: $0.metadata.name) }))
-    for resource in resources { core?.symptoms.observe(resource, isListed: true, at: now) }
-    observeDisks(disks)
-    steps.wake()
-    let later = ([alert] + resources).filter { $0.metadata.revision > start }
-    return (start, Dictionary(later.map { ($0.key, $0.metadata.revision) }, uniquingKeysWith: max))
+    return resources
   }
 }

@@ -8,41 +8,6 @@ import Testing
 
 @testable import AlertService
 
-/// Times are seconds.
-private struct Bench {
-  var core: AlertCore
-  private var seen: [String: Resource] = [:]
-
-  init(_ spec: JSON = [:]) {
-    core = AlertCore(try! AlertSpec(spec.with(["webhook": ["url": "https://a.example"]])), generation: 1, status: [:])
-  }
-
-  static func time(_ second: Int) -> Timestamp { Timestamp(milliseconds: Int64(second) * 1000) }
-
-  mutating func see(_ name: String, _ status: JSON, kind: String = "Process", at second: Int) {
-    let resource = Resource(kind: kind, metadata: Metadata(name: name, owner: "ada"), status: status)
-    seen[name] = resource
-    core.symptoms.observe(resource, at: Bench.time(second))
-    core.advance(to: Bench.time(second))
-  }
-
-  mutating func restart(at second: Int) {
-    core = AlertCore(core.spec, generation: 1, status: core.status(at: Bench.time(second)))
-    for resource in seen.values { core.symptoms.observe(resource, isListed: true, at: Bench.time(second)) }
-  }
-
-  mutating func send(at second: Int, error: String? = nil) -> [String] {
-    core.advance(to: Bench.time(second))
-    guard let notice = core.notice(for: .webhook, at: Bench.time(second)) else { return [] }
-    core.noteDelivery(of: notice, to: .webhook, error: error, at: Bench.time(second))
-    return notice.problems.map { "\($0.subject.name) \($0.rule.rawValue) \($0.state)" }
-  }
-}
-
-private func status(_ phase: String, _ type: String = "Ready", reason: String = "") -> JSON {
-  ["phase": .string(phase), "conditions": [["type": .string(type), "status": "False", "reason": .string(reason)]]]
-}
-
 @Suite struct AlertCoreTests {
   @Test func problemsAreGroupedAndToldOnce() {
     var bench = Bench()
@@ -112,7 +77,7 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
   @Test func theListIsBounded() {
     var bench = Bench()
     for number in 0..<120 { bench.see("p\(number)", status("Failed"), at: 0) }
-    #expect(bench.send(at: 30).count == AlertCore.problemsMax && bench.core.status(at: Bench.time(30))["firing"] == 120)
+    #expect(bench.send(at: 30).count == ProblemList.countMax && bench.core.status(at: Bench.time(30))["firing"] == 120)
   }
 
   /// Only decides; nothing connects.
@@ -129,7 +94,7 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
     var random = SeededNumbers.forTest("damagedTexts")
     func damaged(_ text: String) -> String { String(decoding: random.damage(Array(text.utf8)), as: UTF8.self) }
     for _ in 0..<2000 {
-      if let url = Webhook.Receiver(damaged("https://[2001:db8::1]:8443/a?b=c#d"))?.url {
+      if let url = HTTPEndpoint.Target(damaged("https://[2001:db8::1]:8443/a?b=c#d"))?.url {
         #expect((url.authority + url.requestTarget).isVisibleASCII && url.requestTarget.hasPrefix("/"))
       }
     }

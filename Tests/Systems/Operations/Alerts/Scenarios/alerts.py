@@ -79,6 +79,7 @@ def receivers(node, hook, mailbox, authority, tls):
     url = f"http://127.0.0.1:{plain.port}"
     for spec, error in [
         ({"webhook": {"url": url}}, "needs private: true"),
+        ({"heartbeat": {"url": url}}, "needs private: true"),
         ({"webhook": {"url": url, "private": True, "format": "text"}}, None),
         ({"webhook": {"url": f"https://localhost:{hook.port}", "private": True}}, "TLS: certificate verify failed"),
         ({"webhook": {"url": PASSWORD}}, "password of secret notices is not a URL"),
@@ -95,18 +96,23 @@ def receivers(node, hook, mailbox, authority, tls):
         node.apply("Alert", "one", wait=None, **spec)
         node.refuses("aether alert test one", error) if error else node.sh("aether alert test one")
     same(without_login.seen, [])
-    same(([set(body) for body in plain.seen], len(bare.seen), len(implicit.seen)), ([{"text", "path", "token"}], 1, 1))
+    same(([set(body) for body in plain.seen], len(bare.seen), len(implicit.seen)), ([{"text", "path", "token"}], 2, 1))
 
     for spec, message in [
         ({}, "has no receiver"),
         ({"webhook": {"url": url + "/a b"}}, "spec.webhook.url"),
         ({"webhook": {"url": url, "authority": "x"}}, "holds no certificate"),
         ({"webhook": {"url": url}, "watch": {"kinds": ["jobs"]}}, "spec.watch.kinds[0]"),
+        ({"webhook": {"url": url}, "watch": {"owners": ["a*"]}}, "spec.watch.owners[0]"),
+        ({"webhook": {"url": url}, "when": {"expiring": 0}}, "spec.when.expiring"),
+        ({"heartbeat": {"url": "monitor"}}, "spec.heartbeat.url"),
+        ({"heartbeat": {"url": url, "every": "10ms"}}, "1s to 24h"),
         ({"mail": bare.spec(to="a@example.org\r\nBcc: b@example.org")}, "spec.mail.to"),
         ({"mail": bare.spec(tls="none", password=PASSWORD)}, "never sent without encryption"),
     ]:
         node.refuses(APPLY, message, json.dumps(alert("bad", **spec)))
-    node.sh(f"aether apply --dry-run -f {PROJECT}/Examples/alerts.yaml")
+    for example in ["alerts", "on-call"]:
+        node.sh(f"aether apply --dry-run -f {PROJECT}/Examples/{example}.yaml")
 
     bob, own = User(node, "bob"), {"kinds": ["Process"], "names": ["ci/*"]}
     for spec, code in [
@@ -114,6 +120,9 @@ def receivers(node, hook, mailbox, authority, tls):
         ({"webhook": {"url": url}, "watch": own | {"names": ["c*"]}}, 403),
         ({"webhook": {"url": url, "private": True}, "watch": own}, 403),
         ({"webhook": {"url": url, "token": PASSWORD}, "watch": own}, 403),
+        ({"heartbeat": {"url": url, "private": True}, "watch": own}, 403),
+        ({"heartbeat": {"url": PASSWORD}, "watch": own}, 403),
+        ({"webhook": {"url": url}, "watch": own | {"owners": ["*"]}}, 403),
         ({"webhook": {"url": url}, "watch": own}, 200),
     ]:
         bob.call("POST", "/v1/apply", [alert("mine", **spec)], code)

@@ -6,13 +6,6 @@ import Net
 import Node
 import System
 
-/// Why a notice was not accepted. The message never contains the value of a secret.
-struct DeliveryError: Error, Equatable {
-  var message: String
-
-  init(_ message: String) { self.message = message }
-}
-
 /// The host and port of a receiver of alerts.
 struct Server: Sendable, Equatable {
   var host: String
@@ -50,7 +43,7 @@ struct NetworkPath: Sendable {
   func options(for server: Server) async throws -> HTTPClient.Options {
     let dialer = Dialer.shared
     let trusted = authority.map(HTTPClient.PEM.text) ?? dialer.authorities.map(HTTPClient.PEM.file)
-    var options = HTTPClient.Options(tls: .init(authority: trusted), version: .http1, totalTimeout: Courier.timeout)
+    var options = HTTPClient.Options(tls: .init(authority: trusted), version: .http1, totalTimeout: AlertSender.timeout)
     options.alwaysTunnels = true
     try await dialer.route(to: server.host, port: server.port, scope).lead(&options, to: server.host, port: server.port)
     return options

@@ -8,10 +8,11 @@ extension Symptoms {
   private static let reminderTimeMax = Duration.seconds(3600)
 
   /// Replaces the symptoms of a swarm's initiatives with those that follow from its current status.
-  mutating func observeInitiatives(of swarm: Typed<V1.Swarm>, at now: Timestamp) {
-    forgetInitiatives(ofSwarm: swarm.metadata.name)
+  mutating func observeInitiatives(of swarm: Typed<V1.Swarm>, _ swarmSubject: Subject, at now: Timestamp) {
+    forgetInitiatives(of: swarmSubject)
     for initiative in spec.votes ? swarm.status.initiatives : [] {
-      let subject = Subject(kind: Subject.initiativeKind, name: "\(swarm.metadata.name)/\(initiative.id)")
+      let name = "\(swarmSubject.name)/\(initiative.id)"
+      let subject = Subject(kind: Subject.initiativeKind, name: name, owner: swarmSubject.owner)
       let summary = "\"\(initiative.title)\" by \(initiative.proposer)"
       guard ["validating", "voting"].contains(initiative.phase) else {
         let message = "has \(initiative.phase): \(summary): \(initiative.message)"
@@ -31,8 +32,15 @@ extension Symptoms {
     }
   }
 
-  mutating func forgetInitiatives(ofSwarm name: String) {
-    for subject in all.keys where subject.swarm?.name == name { all[subject] = nil }
+  mutating func forgetInitiatives(of swarm: Subject) {
+    for subject in all.keys where subject.swarm == swarm { all[subject] = nil }
+  }
+
+  func checkOverride(of swarm: Typed<V1.Swarm>, _ findings: inout Findings) {
+    findings.found[.override] = nil
+    guard spec.failed || spec.votes, let override = swarm.status.override, findings.now < override.until else { return }
+    findings.note(.override, since: override.since, "is overridden by \(override.account)", override.reason)
+    findings.found[.override]?.until = override.until
   }
 }
 
@@ -41,11 +49,15 @@ extension Subject {
 
   /// The swarm of an initiative, or `nil` for any other subject.
   var swarm: Subject? {
-    kind == Self.initiativeKind ? ResourceName.parent(name).map { Subject(kind: V1.Swarm.kind, name: $0) } : nil
+    guard kind == Self.initiativeKind else { return nil }
+    return ResourceName.parent(name).map { Subject(kind: V1.Swarm.kind, name: $0, owner: owner) }
   }
 
   /// Returns the URL of an initiative's page in the console, or `nil` for any other subject.
+  ///
+  /// The URLs of the console do not name an owner, so there is none for the swarm of another owner.
   func link(_ origin: Notice.Origin) -> String? {
-    swarm.map { "\(origin.url)/#/swarms/\($0.name)/initiatives\(name.dropFirst($0.name.count))" }
+    guard let swarm, owner == nil else { return nil }
+    return "\(origin.url)/#/swarms/\(swarm.name)/initiatives\(name.dropFirst(swarm.name.count))"
   }
 }

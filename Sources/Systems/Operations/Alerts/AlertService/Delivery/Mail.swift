@@ -25,7 +25,8 @@ struct Mail: Sendable {
     }
     self.server = server
     from = spec.from
-    to = spec.to.value ?? [spec.to.text ?? ""]
+    var seen: Set<String> = []
+    to = (spec.to.value ?? [spec.to.text ?? ""]).filter { seen.insert($0).inserted }
     username = spec.username ?? from
     password = spec.password
     path = NetworkPath(isPrivate: spec.private, authority: spec.authority)
@@ -55,7 +56,7 @@ struct Mail: Sendable {
       "Content-Type: text/plain; charset=utf-8", "Content-Transfer-Encoding: quoted-printable", "",
     ]
     let body =
-      notice.lines(origin) + [
+      notice.lines(origin).map(\.plainText) + [
         "", "Sent by alert \(origin.alert.name) of \(origin.alert.owner.oneLine) on \(origin.node).",
       ]
     return (header + body.map(Mail.quotedPrintable)).joined(separator: "\r\n")
@@ -79,15 +80,39 @@ struct Mail: Sendable {
     return text
   }
 
-  /// Sends a notice to all recipients.
-  ///
-  /// - Returns: A message about the first recipient that the server refused while it accepted others, or `nil`.
-  func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws -> String? {
+  /// Sends a notice to some of the addresses in ``to``, and returns the outcome for each of them.
+  func send(_ notice: Notice, to addresses: [String], from origin: Notice.Origin, _ sender: AlertSender) async throws
+    -> [Recipient: DeliveryOutcome]
+  {
+    let options = try await sender.connectionOptions(for: server, path)
     var login: (user: String, password: String)?
-    if let password { login = (username, try await courier.line(password, owner: origin.alert.owner)) }
-    let text = message(notice, from: origin, id: Hex.encode(SecureRandom.bytes(16)), at: .now()) + "\r\n"
-    let refused = try await SMTPMessage(from: from, to: to, text: Array(text.utf8))
-      .send(to: server.authority, as: origin.node, encryption, login: login, path.options(for: server))
-    return refused.first.map { "the server refused \($0.address): \($0.reply)" }
+    if let password { login = (username, try await sender.line(password, owner: origin.alert.owner)) }
+    let id = Hex.encode(SecureRandom.bytes(16))
+    let fitted = notice.fitted { notice in
+      let bytes = Array((message(notice, from: origin, id: id, at: .now()) + "\r\n").utf8)
+      return Payload(body: bytes, length: bytes.count)
+    }
+    let failures = try await SMTPMessage(from: from, to: addresses, text: fitted.payload.body)
+      .send(to: server.authority, as: origin.node, encryption, login: login, options)
+    var outcomes: [Recipient: DeliveryOutcome] = [:]
+    for address in addresses {
+      switch failures[address] {
+      case nil:
+        outcomes[.mailbox(address)] = .accepted
+      case .recipientRefused(let reply):
+        let message = "the server refused \(address): \(reply)".oneLine
+        // If the server refuses every address, the fault is more likely its own, and nobody has been told.
+        let isFinal = reply.hasPrefix("5") && failures.count < to.count
+        outcomes[.mailbox(address)] = isFinal ? .dropped(message) : .failed(DeliveryError(message))
+      case .contentRefused(let reply):
+        var error = DeliveryError("the server refused the mail to \(address): \(reply)")
+        // The reply 552 says that the message exceeds a limit on size.
+        if reply.hasPrefix("552"), fitted.canBeShorter { error.refusedLength = fitted.payload.length }
+        outcomes[.mailbox(address)] = .failed(error)
+      case let failure?:
+        outcomes[.mailbox(address)] = .failed(DeliveryError(describing: failure))
+      }
+    }
+    return outcomes
   }
 }
