@@ -72,7 +72,7 @@ components:
       additionalProperties: false
       description: "Either kind and name, or path."
       properties:
-        kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent, Cell]}
+        kind: {type: string, enum: [Volume, Machine, MachineSnapshot, Agent, Cell, App, Automaton]}
         name: {type: string}
         owner: {type: string}
         path: {type: string, description: "The absolute path of a host directory or file"}

@@ -45,9 +45,12 @@ enum RepositoryRestore {
       throw UsageError("--node is missing; accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
     }
     if arguments.value("from") == nil, let latest = snapshots.last, latest.role != .complete {
-      let complete = snapshots.last { $0.role == .complete }.map { ", or the last complete one with --from \($0.run.id)" }
+      let complete = snapshots.last { $0.role == .complete }.map {
+        ", or the last complete one with --from \($0.run.id)"
+      }
       throw APIError(
-        .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run.id)\(complete ?? "")")
+        .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run.id)\(complete ?? "")"
+      )
     }
     let restore = StateRestore(state: paths.state)
     func requireStoppedAndReplaceable() throws {
@@ -139,7 +142,8 @@ enum RepositoryRestore {
     environment["RESTIC_PASSWORD"] = try Restic.trimmedSecret(password, of: "the password")
     let source = arguments.operand("DIR") ?? ""
     var restic = Restic(
-      repository: RepositoryLocation(source) != nil ? source : try Configuration.absolute(source), environment: environment,
+      repository: RepositoryLocation(source) != nil ? source : try Configuration.absolute(source),
+      environment: environment,
       options: arguments.all("option"))
     restic.onWarning = { report($0) }
     guard let node = arguments.value("node") else {

@@ -94,7 +94,10 @@ class Teams(Service):
             return 202
         for attachment in request.json().get("attachments", []):
             card = attachment["content"]
-            if attachment["contentType"] == "application/vnd.microsoft.card.adaptive" and card["type"] == "AdaptiveCard":
+            if (
+                attachment["contentType"] == "application/vnd.microsoft.card.adaptive"
+                and card["type"] == "AdaptiveCard"
+            ):
                 # A TextBlock would be read as Markdown.
                 blocks = [block for block in card["body"] if block["type"] == "RichTextBlock"]
                 self.posted.append("\n".join(run["text"] for block in blocks for run in block["inlines"]))

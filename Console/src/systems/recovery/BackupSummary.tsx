@@ -29,7 +29,9 @@ const startOf = ({ id }: Snapshot) => id.replace(/^(....)(..)(..)-(..)(..)(..).*
 
 /** Shows the last run of a backup, its snapshots and its settings. */
 export default function BackupSummary({ resource }: ResourceProps) {
-  const { repository, secret = "", schedule, timeZone = "UTC", include = [], exclude = [] } = specOf<BackupSpec>(resource);
+  const { repository, secret = "", schedule, timeZone = "UTC", include = [], exclude = [] } = specOf<BackupSpec>(
+    resource,
+  );
   const keep = resource.spec.keep ?? valueAt(kindOf(resource.kind)?.schema, "properties.keep.default") ?? {};
   const { lastRun, lastSuccessAt, nextRunAt } = statusOf<"backups">(resource);
   // The status message at the top of the page already shows some of the problems and warnings.

@@ -11,7 +11,15 @@ import { useProgress } from "./progress";
 export type Snapshot = Schemas["BackupRuns"]["items"][number];
 
 const hostPath = "HostPath";
-const kinds: NonNullable<Schemas["BackupRestore"]["kind"]>[] = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"];
+const kinds: NonNullable<Schemas["BackupRestore"]["kind"]>[] = [
+  "Volume",
+  "Machine",
+  "MachineSnapshot",
+  "Agent",
+  "Cell",
+  "App",
+  "Automaton",
+];
 const suggestionsMax = 200;
 
 /** A dialog that restores one resource or host path from `snapshot`, or else from the latest snapshot. */

@@ -220,7 +220,7 @@ AutomatonResourceStatus = TypedDict("AutomatonResourceStatus", {"phase": str, "o
 BackupProgress = TypedDict("BackupProgress", {"progress": str, "result": dict[str, Any], "error": dict[str, Any]}, total=False)
 BackupRunsItemsItem = TypedDict("BackupRunsItemsItem", {"id": Required[str], "complete": Required[bool], "node": str}, total=False)
 BackupRuns = TypedDict("BackupRuns", {"items": Required[list[BackupRunsItemsItem]], "problems": Required[list[str]]}, total=False)
-BackupRestore = TypedDict("BackupRestore", {"kind": Literal["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"], "name": str, "owner": str, "path": str, "as": str, "from": str, "node": str, "onto": str}, total=False)
+BackupRestore = TypedDict("BackupRestore", {"kind": Literal["Volume", "Machine", "MachineSnapshot", "Agent", "Cell", "App", "Automaton"], "name": str, "owner": str, "path": str, "as": str, "from": str, "node": str, "onto": str}, total=False)
 RestoredPath = TypedDict("RestoredPath", {"path": Required[str], "node": str}, total=False)
 BackupRun = TypedDict("BackupRun", {"id": Required[str], "startedAt": Required[str], "finishedAt": Required[str], "addedBytes": Required[int], "pauseMilliseconds": Required[int], "problems": Required[list[str]], "warnings": Required[list[str]], "leftOut": list[str], "cancelled": bool}, total=False)
 BackupResourceStatus = TypedDict("BackupResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "stillUsedBy": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "lastRun": BackupRun, "lastSuccessAt": str, "nextRunAt": str, "runningSince": str, "repositories": list[str]}, total=False)

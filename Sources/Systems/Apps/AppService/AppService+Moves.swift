@@ -30,6 +30,14 @@ extension AppService: DataKeeper {
     return files
   }
 
+  /// Checks that the copy is complete. An app's files and settings do not name it, so they need no change.
+  public func reassign(_ folder: String, to resource: Resource) throws {
+    guard Files.exists(folder + "/record/record") else {
+      throw APIError(
+        .failedPrecondition, "from a backup of version 0.2.0, an app is restored only with its node (aetherd restore)")
+    }
+  }
+
   public func retire(_ resource: Resource) async throws { try await apps.setHalted(resource.metadata.uid, true) }
 
   public func release(_ uid: String, hasLeft: Bool) async throws {

@@ -17,6 +17,15 @@ extension AutomatonService: DataKeeper {
     host.paths(of: resource.metadata.uid).map { ["snapshot" + $0.snapshot.suffix(fromLast: "/"): $0.snapshot] } ?? [:]
   }
 
+  /// Renames the snapshot, whose file is named after the automaton's uid.
+  public func reassign(_ folder: String, to resource: Resource) throws {
+    let snapshots = folder + "/snapshot"
+    guard let name = files(of: resource).keys.first, let original = try Files.names(in: snapshots).first else {
+      throw APIError(.failedPrecondition, "the backup has no snapshot of the automaton")
+    }
+    try Files.move("\(snapshots)/\(original)", over: "\(folder)/\(name)")
+  }
+
   public func retire(_ resource: Resource) async throws { try await host.save(resource.metadata.uid) }
 
   /// The host does not list a suspended automaton, so the control loop would leave its files.

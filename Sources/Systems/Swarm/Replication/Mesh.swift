@@ -252,7 +252,9 @@ final class Mesh: @unchecked Sendable {
       do {
         var dialer = Dialer.shared
         // In the rehearsal of a restore, the members on this host may still reach each other.
-        if case .address(let address) = endpoint, ["127.0.0.1", "::1"].contains(address.host) { dialer.isOffline = false }
+        if case .address(let address) = endpoint, ["127.0.0.1", "::1"].contains(address.host) {
+          dialer.isOffline = false
+        }
         let addresses =
           switch endpoint {
           case .address(let address): try dialer.allowed([address], .init(.node))

@@ -92,7 +92,8 @@ public final class ConfinedApps: AppRunner {
     let child = try Child(.apps, writable: writable, readable: Self.readable + caPaths.filter { $0.hasPrefix("/") })
     try child.listen(handle) { self.ended(child) }
     let setup = AppMessage.Setup(
-      owner: owner, folder: folder, deniedNetworks: Dialer.shared.isOffline ? ["0.0.0.0/0", "::/0"] : Dialer.shared.denied.map { "\($0)" },
+      owner: owner, folder: folder,
+      deniedNetworks: Dialer.shared.isOffline ? ["0.0.0.0/0", "::/0"] : Dialer.shared.denied.map { "\($0)" },
       hasUpdater: permissions.updater != nil,
       broker: permissions.broker.map { .init(node: $0.node, topics: $0.topics, topicsOfApps: $0.topicsOfApps) })
     let begun = child.channel.begin(AppMessage.begin(setup), for: Bool.self)

@@ -31,7 +31,8 @@ struct AlertCore: Sendable {
   private var conditions: [V1.Condition]
 
   /// Continues from a status that an earlier core has returned, or from an empty one.
-  init(_ key: ResourceKey, _ spec: AlertSpec, generation: Int64, status: JSON, privilege: Privilege, at now: Timestamp) {
+  init(_ key: ResourceKey, _ spec: AlertSpec, generation: Int64, status: JSON, privilege: Privilege, at now: Timestamp)
+  {
     self.key = key
     self.spec = spec
     self.generation = generation
@@ -95,7 +96,8 @@ struct AlertCore: Sendable {
     }
   }
 
-  mutating func noteDelivery(of notice: Notice, to recipient: Recipient, _ outcome: DeliveryOutcome, at now: Timestamp) {
+  mutating func noteDelivery(of notice: Notice, to recipient: Recipient, _ outcome: DeliveryOutcome, at now: Timestamp)
+  {
     guard var updated = progress[recipient] else { return }
     guard case .failed(let error) = outcome else {
       progress[recipient] = Progress(sentAt: now)

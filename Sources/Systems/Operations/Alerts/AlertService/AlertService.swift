@@ -20,12 +20,14 @@ public final class AlertService: Service {
   private let store: ResourceStore
   private let secrets: (any SecretSource)?
   private let runtimeFolder: String
+  private let isRehearsal: Bool
   /// The environment of alerts, which is known before the first request.
   private let served = Mutex<AlertEnvironment?>(nil)
 
   public init(_ settings: AlertSettings, _ context: ServiceContext) async throws {
     store = context.store
     runtimeFolder = context.folders.runtime + "/alerts"
+    isRehearsal = context.isRehearsal
     secrets = context.service((any SecretSource).self)
   }
 
@@ -94,7 +96,7 @@ public final class AlertService: Service {
     let environment = AlertEnvironment(
       store: store, kinds: gateway.kinds.kinds.map(\.kind), access: gateway.access,
       credentialSources: gateway.services.compactMap { $0 as? any CredentialSource },
-      sender: AlertSender(secrets: secrets, url: gateway.configuration.origin))
+      sender: AlertSender(secrets: secrets, url: gateway.configuration.origin, isRehearsal: isRehearsal))
     served.withLock { $0 = environment }
     let node = gateway.membership.node ?? AlertSender.hostName
     let tasks = [

@@ -22,7 +22,8 @@ actor Notifier {
   /// The core, which is `nil` until the alert has been loaded.
   private(set) var core: AlertCore?
 
-  init(_ key: ResourceKey, _ environment: AlertEnvironment, saveStatus: @escaping @Sendable (JSON) async throws -> Void) {
+  init(_ key: ResourceKey, _ environment: AlertEnvironment, saveStatus: @escaping @Sendable (JSON) async throws -> Void)
+  {
     self.key = key
     self.environment = environment
     self.saveStatus = saveStatus
@@ -106,7 +107,8 @@ actor Notifier {
     let now = now()
     for (recipient, outcome) in outcomes {
       if case .dropped(let message) = outcome {
-        logger.warning("a notice was not delivered to a recipient", ["resource": .init(key), "error": .string(message)])
+        logger.warning(
+          "a notice was not delivered to a recipient", ["resource": .init(key), "error": .string(message)])
       }
       core?.noteDelivery(of: delivery.notice, to: recipient, outcome, at: now)
     }

@@ -38,16 +38,8 @@ extension Download {
     report("unpacking")
     try await Thread.attempt(name: "restore") { [download] in
       for parent in absolute.parent.lineage { try download.copyAttributes(ofFolder: parent, to: output) }
-      let assembled = download.folder + "/assembled"
       do {
-        try download.assemble(hostPath, at: assembled + "/" + Self.restoredName, only: wanted)
-        // The path may lead through a symbolic link that a workload has made, which must not be followed.
-        guard let source = TreePath(Array(Self.restoredName.utf8) + [UInt8(ascii: "/")] + wanted.bytes) else {
-          throw missing
-        }
-        let parent = try FileTree(assembled).open(source.parent)
-        let result = source.withName { renameat(parent.raw, $0, AT_FDCWD, "\(output)/\(Self.restoredName)") }
-        guard result == 0 else { throw SystemError("rename", path, errno: errno) }
+        try download.extract(wanted, of: hostPath, to: "\(output)/\(Self.restoredName)")
       } catch let error as SystemError where wanted != .top && [ENOENT, ENOTDIR, ELOOP].contains(error.errno) {
         throw missing
       }

@@ -47,7 +47,8 @@ public struct Download: Sendable {
       excluded += changeFiles(of: manifest.hostPaths.remove(at: index))
       return
     }
-    guard let files = manifest.resources.first(where: { $0.resource.metadata.uid == name })?.files.values else {
+    let held = manifest.resources.first { $0.resource.metadata.uid == name }
+    guard let files = held?.folders.values, !files.isEmpty else {
       let accepted = ["the uid of a resource with data"] + manifest.hostPaths.map(\.path)
       throw APIError.invalid("--without", "is \"\(name.prefix(80))\"", accepted: accepted.joined(separator: ", "))
     }
@@ -59,7 +60,7 @@ public struct Download: Sendable {
   /// Returns the resources whose files are named in an error message of restic.
   public func resources(in message: String) -> [Resource] {
     let damaged = Set(manifest.folders.filter { ownPaths(of: $0).contains(where: message.contains) }.map(\.path))
-    return manifest.resources.filter { !damaged.isDisjoint(with: $0.files.values) }.map(\.resource)
+    return manifest.resources.filter { !damaged.isDisjoint(with: $0.folders.values) }.map(\.resource)
   }
 
   /// Returns the paths in the repository that belong to this folder alone: its source and the files of its ``Changes``.
@@ -87,10 +88,44 @@ public struct Download: Sendable {
     try await fetch(base: manifest.snapshots.first, selecting: Self.inclusions(of: paths), report)
   }
 
-  /// Downloads what is needed for one path at or below a host path.
-  func fetch(_ path: String, in hostPath: Manifest.Folder, _ report: @escaping Restic.ProgressHandler) async throws {
-    let paths = [path] + changeFiles(of: hostPath) + sharedFiles(of: hostPath)
-    try await fetch(base: manifest.hostSnapshot, selecting: Self.inclusions(of: paths), report)
+  /// Downloads what is needed for one absolute path at or below a folder or host path.
+  func fetch(_ path: String, in part: Manifest.Folder, _ report: @escaping Restic.ProgressHandler) async throws {
+    let paths = [path] + changeFiles(of: part) + sharedFiles(of: part)
+    let base = part.path.hasPrefix("/") ? manifest.hostSnapshot : manifest.snapshots.first
+    try await fetch(base: base, selecting: Self.inclusions(of: paths), report)
+  }
+
+  /// Downloads one file of the state folder to `target`.
+  public func fetchFile(_ path: String, to target: String, _ report: @escaping Restic.ProgressHandler) async throws {
+    // Inner folders come first.
+    guard let part = manifest.folders.first(where: { path.lies(in: $0.path) }),
+      let wanted = TreePath(Array(path.utf8.dropFirst(part.path.utf8.count)))
+    else { throw APIError(.notFound, "backup \(snapshot.run.id) of \(snapshot.host) has no \(path)") }
+    var download = self
+    download.folder = folder + "/single-file"
+    try await download.fetch("\(part.source)/\(wanted)", in: part, report)
+    try await Thread.attempt(name: "restore") { [download] in
+      try download.extract(wanted, of: part, to: download.folder + "/file")
+      var status = stat()
+      guard lstat(download.folder + "/file", &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+        throw APIError(.internal, "the backup is damaged: \(path) is not a file")
+      }
+      try Files.rename(download.folder + "/file", to: target)
+      try Files.removeTree(download.folder)
+    }
+  }
+
+  /// Reassembles the downloaded entry `wanted` of a folder, and moves it to `target`. It blocks.
+  func extract(_ wanted: TreePath, of part: Manifest.Folder, to target: String) throws {
+    let assembled = folder + "/assembled"
+    try assemble(part, at: assembled + "/top", only: wanted)
+    // The path may lead through a symbolic link that a workload has made, which must not be followed.
+    guard let source = TreePath(Array("top/".utf8) + wanted.bytes) else {
+      throw APIError(.internal, "the backup is damaged: it has a path that is not valid")
+    }
+    let parent = try FileTree(assembled).open(source.parent)
+    let result = source.withName { renameat(parent.raw, $0, AT_FDCWD, target) }
+    guard result == 0 else { throw SystemError("restore", "\(part.path)/\(wanted)", errno: errno) }
   }
 
   private static func inclusions(of paths: [String]) -> [String] { Set(paths).map { "--include=" + pattern($0) } }

@@ -46,7 +46,8 @@ public struct HostPathsRestore: Sendable {
       try restore.commit()
       let target = restore.target.absolute
       let missingLinks = hostPath.aliases.filter { !Files.exists($0) }
-      let advice = missingLinks.isEmpty ? "" : "; workloads need a link to it at " + missingLinks.joined(separator: ", ")
+      let advice =
+        missingLinks.isEmpty ? "" : "; workloads need a link to it at " + missingLinks.joined(separator: ", ")
       guard isBeside else { return "\(target) restored" + advice }
       return "\(hostPath.path) exists and was NOT changed; the files of the backup are in \(target)" + advice
     }

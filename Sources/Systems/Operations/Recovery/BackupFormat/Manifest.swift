@@ -29,6 +29,21 @@ public struct Manifest: Sendable {
     }
   }
 
+  /// A resource that has data on the node. Its paths are listed by the names that its service gives them.
+  public struct HeldResource: Sendable {
+    public var resource: Resource
+    /// The paths of its folders, each of which is in ``Manifest/folders``.
+    public var folders: [String: String]
+    /// The paths of its single files, which lie in folders of the daemon.
+    public var singleFiles: [String: String]
+
+    public init(resource: Resource, folders: [String: String], singleFiles: [String: String]) {
+      self.resource = resource
+      self.folders = folders
+      self.singleFiles = singleFiles
+    }
+  }
+
   /// The ids of restic's snapshots other than the one with the manifest. The base snapshot is the first.
   public var snapshots: [String] = []
   /// The folders in the backup. Inner folders come before those that contain them.
@@ -39,8 +54,7 @@ public struct Manifest: Sendable {
   public var hostSnapshot: String?
   /// Folders that could not be copied.
   public var omitted: [String] = []
-  /// The resources, each with the paths of its folders by name.
-  public var resources: [(resource: Resource, files: [String: String])] = []
+  public var resources: [HeldResource] = []
   /// Descriptions of what is missing from the backup.
   public var problems: [String] = []
   public var warnings: [String] = []
@@ -61,7 +75,8 @@ public struct Manifest: Sendable {
       guard let resource = item["resource"], let files = item["files"]?.stringsByName else {
         throw Self.damaged("a resource is incomplete")
       }
-      return (try Resource(json: resource), files)
+      let singleFiles = item["singleFiles"]?.stringsByName ?? [:]
+      return HeldResource(resource: try Resource(json: resource), folders: files, singleFiles: singleFiles)
     }
     // These two are only shown to the user, so a restore can do without them.
     problems = json["problems"]?.strings ?? []
@@ -76,12 +91,12 @@ public struct Manifest: Sendable {
   /// have written, and must not trust them that far.
   private func requireContainedPaths() throws {
     let allFolders = folders + hostPaths
-    let paths = allFolders.flatMap { [$0.path, $0.source] } + omitted
+    let paths = allFolders.flatMap { [$0.path, $0.source] } + omitted + resources.flatMap(\.singleFiles.values)
     let fileNames = allFolders.flatMap { $0.shared + [$0.changes].compactMap(\.self) }
     let hasValidNames =
       (snapshots + [hostSnapshot].compactMap(\.self)).allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isHexDigit) }
       && paths.allSatisfy { TreePath($0) != nil } && fileNames.allSatisfy { TreePath($0)?.depth == 1 }
-      && resources.allSatisfy { Self.areSeparatePaths(Array($0.files.keys)) }
+      && resources.allSatisfy { Self.areSeparatePaths(Array($0.folders.keys) + $0.singleFiles.keys) }
     guard hasValidNames else { throw Self.damaged("it has a name that is not valid") }
   }
 
@@ -97,13 +112,19 @@ public struct Manifest: Sendable {
       "format": 1, "snapshots": JSON(texts: snapshots), "folders": .array(folders.map(\.json)),
       "hostPaths": .array(hostPaths.map(\.json)), "hostSnapshot": hostSnapshot.map(JSON.string) ?? .null,
       "omitted": JSON(texts: omitted),
-      "resources": .array(resources.map { ["resource": $0.resource.json, "files": JSON(texts: $0.files)] }),
+      "resources": .array(resources.map(\.json)),
       "problems": JSON(texts: problems), "warnings": JSON(texts: warnings),
     ]
   }
 
   fileprivate static func damaged(_ reason: String) -> APIError {
     APIError(.internal, "the manifest of this backup is damaged: \(reason)")
+  }
+}
+
+extension Manifest.HeldResource {
+  fileprivate var json: JSON {
+    ["resource": resource.json, "files": JSON(texts: folders), "singleFiles": JSON(texts: singleFiles)]
   }
 }
 

@@ -29,7 +29,8 @@ struct ResticOutput {
     let text = String(decoding: line.prefix(Self.lineBytesMax), as: UTF8.self)
     noteError(text)
     // Such a line reads "OPERATION returned error, retrying after DELAY: REASON".
-    guard let marker = text.firstRange(of: "retrying after "), let colon = text[marker.upperBound...].firstRange(of: ": ")
+    guard let marker = text.firstRange(of: "retrying after "),
+      let colon = text[marker.upperBound...].firstRange(of: ": ")
     else { return nil }
     return .retry(String(text[colon.upperBound...]))
   }

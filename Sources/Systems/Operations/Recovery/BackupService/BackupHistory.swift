@@ -103,7 +103,8 @@ struct BackupHistory: Sendable {
     let idlePhase = failure == nil ? "Ready" : "Degraded"
     return V1.Backup.Status(
       phase: activity == nil ? idlePhase : "Running",
-      observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready", message: activity?.text ?? message,
+      observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready",
+      message: activity?.text ?? message,
       conditions: conditions, lastRun: lastRun?.status, lastSuccessAt: lastSuccessAt,
       nextRunAt: activity == nil ? nextRun(spec, of: backup, at: now) : nil, runningSince: activity?.startedAt,
       repositories: repositories.sorted()

@@ -83,7 +83,8 @@ extension BackUpResult {
     else { throw APIError(.unavailable, "the node's answer is incomplete") }
     self.init(
       problems: problems.compactMap(\.stringValue), warnings: json["warnings"].words,
-      leftOut: json["leftOut"]?.arrayValue?.compactMap(\.stringValue), missingInclusions: json["missingInclusions"].words,
+      leftOut: json["leftOut"]?.arrayValue?.compactMap(\.stringValue),
+      missingInclusions: json["missingInclusions"].words,
       addedBytes: addedBytes, pauseMilliseconds: pauseMilliseconds)
   }
 }

@@ -1,5 +1,7 @@
 import AgentsSchema
+import AppsSchema
 import Archive
+import AutomataSchema
 import BackupFormat
 import ClusterAPI
 import ContainersSchema
@@ -12,7 +14,8 @@ import Store
 /// Restores one resource or host path from the backups of any node, onto any node. It runs on the leader.
 struct BackupRestorer: Sendable {
   private static let restorableKinds = [
-    V1.Volume.kind, V1.Machine.kind, V1.MachineSnapshot.kind, V1.Agent.kind, V1.Cell.kind,
+    V1.Volume.kind, V1.Machine.kind, V1.MachineSnapshot.kind, V1.Agent.kind, V1.Cell.kind, V1.App.kind,
+    V1.Automaton.kind,
   ]
 
   private let sources: BackupSources
@@ -27,7 +30,8 @@ struct BackupRestorer: Sendable {
   private let targetNode: String?
 
   /// Reads and checks a request (`BackupRestore` in schemas/backups.yaml).
-  init(_ document: JSON, from backup: Resource, by caller: Caller, _ calls: BackupCalls, _ gateway: Gateway) async throws
+  init(_ document: JSON, from backup: Resource, by caller: Caller, _ calls: BackupCalls, _ gateway: Gateway)
+    async throws
   {
     self.calls = calls
     self.gateway = gateway
@@ -57,7 +61,8 @@ struct BackupRestorer: Sendable {
     let connected = sources.members.filter { $0.presence == .connected }.compactMap(\.node)
     if let targetNode, !connected.contains(targetNode) {
       let accepted = connected.isEmpty ? "none outside a cluster" : connected.joined(separator: ", ")
-      throw APIError.invalid("onto", "is \"\(targetNode.prefix(80))\", which is not a connected node", accepted: accepted)
+      throw APIError.invalid(
+        "onto", "is \"\(targetNode.prefix(80))\", which is not a connected node", accepted: accepted)
     }
   }
 
@@ -102,7 +107,8 @@ struct BackupRestorer: Sendable {
     }
     do { return try await gateway.redeclare(resource, as: name, on: node, by: caller).json } catch {
       throw APIError(
-        .failedPrecondition, "\(error.message). The data is in the trash: aether trash restore \(resource.metadata.uid)")
+        .failedPrecondition, "\(error.message). The data is in the trash: aether trash restore \(resource.metadata.uid)"
+      )
     }
   }
 
@@ -111,7 +117,8 @@ struct BackupRestorer: Sendable {
     var candidates = sourceNode.map(sources.sources) ?? sources.all
     if candidates.count == 1 { return try await fetch(from: candidates[0], report) }
     var absence: APIError?
-    if sourceNode == nil, case .resource(let key, _) = item, let node = try await gateway.store.find(key)?.metadata.node,
+    if sourceNode == nil, case .resource(let key, _) = item,
+      let node = try await gateway.store.find(key)?.metadata.node,
       let present = sources.members.first(where: { $0.node == node })
     {
       do { return try await fetch(from: present, report) } catch let error as APIError where error.code == .notFound {
@@ -178,7 +185,8 @@ struct BackupRestorer: Sendable {
     } catch let error as APIError where error.cause == .neverCreated && source.request.restic.localFolder != nil {
       throw APIError(
         .notFound,
-        "the leader has no \(source.request.restic.repository); mount or copy that folder of node \(source.node ?? "") there")
+        "the leader has no \(source.request.restic.repository); mount or copy that folder of node \(source.node ?? "") there"
+      )
     }
   }
 }

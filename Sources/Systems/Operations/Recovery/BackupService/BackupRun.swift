@@ -40,7 +40,8 @@ final class BackupRun: Sendable {
   let repositories: Mutex<Set<String>>
 
   init(
-    of backup: Resource, startedAt: Timestamp, isCleaningUp: Bool, repositories: Set<String>, _ calls: BackupCalls, _ gateway: Gateway,
+    of backup: Resource, startedAt: Timestamp, isCleaningUp: Bool, repositories: Set<String>, _ calls: BackupCalls,
+    _ gateway: Gateway,
     loop: EventLoop, report: @escaping NodeCall.ProgressHandler
   ) throws {
     self.backup = backup
@@ -196,7 +197,8 @@ final class BackupRun: Sendable {
       let leftOut = Set(paths.filter { !spec.excludedPaths.contains(where: $0.lies) }).sorted()
       result.leftOut = leftOut
       if !leftOut.isEmpty {
-        result.warnings.insert("not in the backup until the node is upgraded: " + leftOut.joined(separator: ", "), at: 0)
+        result.warnings.insert(
+          "not in the backup until the node is upgraded: " + leftOut.joined(separator: ", "), at: 0)
       }
     }
     outcome.withLock { [result] run in

@@ -134,7 +134,8 @@ actor BackupRunner {
 
   /// Starts a run, which continues even if the caller disconnects.
   @discardableResult
-  func start(_ backup: Resource, _ report: @escaping NodeCall.ProgressHandler) throws -> Task<BackupHistory.Run, Never> {
+  func start(_ backup: Resource, _ report: @escaping NodeCall.ProgressHandler) throws -> Task<BackupHistory.Run, Never>
+  {
     let uid = backup.metadata.uid
     guard !isStopped else { throw APIError(.unavailable, "the daemon is stopping") }
     guard !isRehearsal else {
@@ -172,11 +173,14 @@ actor BackupRunner {
     return await task.value
   }
 
-  private func makeRun(of backup: Resource, startedAt: Timestamp, isCleaningUp: Bool, _ report: @escaping NodeCall.ProgressHandler) throws
+  private func makeRun(
+    of backup: Resource, startedAt: Timestamp, isCleaningUp: Bool, _ report: @escaping NodeCall.ProgressHandler
+  ) throws
     -> BackupRun
   {
     try BackupRun(
-      of: backup, startedAt: startedAt, isCleaningUp: isCleaningUp, repositories: histories[backup.metadata.uid]?.repositories ?? [], calls, gateway,
+      of: backup, startedAt: startedAt, isCleaningUp: isCleaningUp,
+      repositories: histories[backup.metadata.uid]?.repositories ?? [], calls, gateway,
       loop: loop, report: report)
   }
 

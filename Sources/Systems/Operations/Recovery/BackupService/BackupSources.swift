@@ -81,7 +81,8 @@ struct BackupSources: Sendable {
   private func source(_ node: String?, isWorker: Bool, _ presence: BackupSource.Presence) -> BackupSource {
     let restic = isWorker ? request.restic.forWorker(node ?? "") : request.restic
     return BackupSource(
-      node: node, presence: presence, request: RepositoryRequest(restic: restic, spec: request.spec, plan: request.plan))
+      node: node, presence: presence, request: RepositoryRequest(restic: restic, spec: request.spec, plan: request.plan)
+    )
   }
 
   private static func presence(of node: String?, _ gateway: Gateway) async throws -> BackupSource.Presence {

@@ -81,7 +81,8 @@ struct BackupSpec: Sendable {
     for (index, text) in texts.enumerated() {
       if let path = normalized(text) {
         paths.append(path)
-      } else if text.hasPrefix("node/"), case let node = String(text.dropFirst("node/".count)), ResourceName.isValid(node)
+      } else if text.hasPrefix("node/"), case let node = String(text.dropFirst("node/".count)),
+        ResourceName.isValid(node)
       {
         nodes.append(node)
       } else {

@@ -46,7 +46,8 @@ struct BaseSnapshot: Sendable {
   /// - Parameter excludeFile: Where a temporary file can be written.
   /// - Returns: restic's summary.
   mutating func store(
-    _ restic: Restic, options: [String], parent: String?, excludeFile: String, _ report: @escaping Restic.ProgressHandler
+    _ restic: Restic, options: [String], parent: String?, excludeFile: String,
+    _ report: @escaping Restic.ProgressHandler
   ) async throws -> JSON {
     let fitsInLine = { (path: String) in path.utf8.allSatisfy(Self.fitsInExcludeFile) && !path.hasSuffix(" ") }
     let lines = (missing + excluded.filter(fitsInLine)).map { Download.pattern($0).replacing("$", with: "$$") + "\n" }

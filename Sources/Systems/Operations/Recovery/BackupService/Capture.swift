@@ -248,7 +248,9 @@ struct Capture: Sendable {
   }
 
   /// Adds the folders of a group to the manifest, and reports the paths that they lack.
-  private mutating func record(_ parts: [Part], _ written: [Changes.Written], as names: [String], of group: StateLayout.Group) {
+  private mutating func record(
+    _ parts: [Part], _ written: [Changes.Written], as names: [String], of group: StateLayout.Group
+  ) {
     for (index, part) in parts.enumerated() {
       var folder = part.folder
       var unsaved = UnsavedPaths()

@@ -37,7 +37,8 @@ struct Hook: Sendable {
   ///
   /// - Parameter keepsWaiting: Returns whether to wait for the workload if it is not running, as after a reboot.
   func run(
-    _ command: [String], of backup: Resource, waitingWhile keepsWaiting: @escaping @Sendable () -> Bool = { false }, _ gateway: Gateway,
+    _ command: [String], of backup: Resource, waitingWhile keepsWaiting: @escaping @Sendable () -> Bool = { false },
+    _ gateway: Gateway,
     on loop: EventLoop
   ) async throws {
     guard !command.isEmpty else { return }

@@ -97,7 +97,9 @@ struct HostPathSelection: Sendable {
       add(path, user: "spec.include", limit: nil, isRequired: false)
     }
     let isWanted = { (path: WrittenHostPath) in path.isInProject || spec.included.contains(where: path.path.lies) }
-    for path in written.filter(isWanted) { add(path.path, user: path.user, limit: path.limit, isRequired: path.isPlaced) }
+    for path in written.filter(isWanted) {
+      add(path.path, user: path.user, limit: path.limit, isRequired: path.isPlaced)
+    }
     mergeNestedRoots()
     for path in written where !isWanted(path) { noteIfLeftOut(path) }
     if !leftOut.isEmpty { warnings.insert(Self.warning(about: leftOut), at: 0) }

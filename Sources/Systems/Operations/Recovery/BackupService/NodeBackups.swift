@@ -84,7 +84,9 @@ struct NodeBackups: Sendable {
       let postponed = "checking the repository and removing old backups is left to the next backup, since the "
       let text = postponed + Restic.lockHolder(in: error.message)
       // Damage that is known does not go away because it cannot be checked.
-      if try maintenance.isDamaged { result.problems.append("an earlier check has found damage; " + text) } else {
+      if try maintenance.isDamaged {
+        result.problems.append("an earlier check has found damage; " + text)
+      } else {
         result.warnings.append(text)
       }
     } catch {

@@ -45,7 +45,9 @@ struct NodeRepository: Sendable {
   private let layout: StateLayout
 
   /// Creates the folder for restic's cache. It throws if the repository is inside the state folder.
-  init(_ request: RepositoryRequest, _ layout: StateLayout, _ locks: NamedLocks, report: @escaping Restic.ProgressHandler)
+  init(
+    _ request: RepositoryRequest, _ layout: StateLayout, _ locks: NamedLocks, report: @escaping Restic.ProgressHandler
+  )
     throws
   {
     self.request = request

@@ -78,11 +78,14 @@ final class NodeRestores: Sendable {
       throw APIError(.notFound, "\(backupTitle) has no \(key.label) of \(key.owner); see --from, --node and --of")
     }
     let folders = Dictionary(download.manifest.folders.map { ($0.path, $0) }) { $1 }
-    let parts = held.files.compactMapValues { folders[$0] }
-    guard parts.count == held.files.count else {
-      throw APIError(.failedPrecondition, "\(backupTitle) has no \(key.label) of \(key.owner); choose another with --from")
+    let parts = held.folders.compactMapValues { folders[$0] }
+    guard parts.count == held.folders.count else {
+      throw APIError(
+        .failedPrecondition, "\(backupTitle) has no \(key.label) of \(key.owner); choose another with --from")
     }
-    try await download.fetch(Array(parts.values), report)
+    for (name, path) in held.singleFiles { try await download.fetchFile(path, to: "\(output)/\(name)", report) }
+    // Without any folder to select, restic would download everything.
+    if !parts.isEmpty { try await download.fetch(Array(parts.values), report) }
     report("unpacking")
     try await Thread.attempt(name: "backup") {
       for (name, part) in parts { try download.assemble(part, at: "\(output)/\(name)") }
@@ -123,7 +126,8 @@ final class NodeRestores: Sendable {
       // This fails while another download is in it.
       downloadFolders.withLock { _ in _ = rmdir(downloads) }
     }
-    guard let original = try await Self.leavingRoom(on: owner.trash, { try await fill(data) }), original.key == key else {
+    guard let original = try await Self.leavingRoom(on: owner.trash, { try await fill(data) }), original.key == key
+    else {
       throw APIError(.unavailable, "a different resource has arrived")
     }
     var resource = owner.copy(of: original)

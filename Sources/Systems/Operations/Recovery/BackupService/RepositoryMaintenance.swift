@@ -43,7 +43,8 @@ struct RepositoryMaintenance: Sendable {
   /// Removes those of the earlier snapshots that belong to no backup that `retention` keeps.
   ///
   /// - Parameter latest: The complete backup that has just been made, if any.
-  func prune(_ earlier: [Snapshot], latest: Snapshot.Run?, _ retention: Retention, _ clock: ObservedClock) async throws {
+  func prune(_ earlier: [Snapshot], latest: Snapshot.Run?, _ retention: Retention, _ clock: ObservedClock) async throws
+  {
     report("removing old backups")
     let complete = earlier.filter { $0.role == .complete }.map(\.run) + [latest].compactMap(\.self)
     // A backup whose date cannot be read is not one that Aether has named, and stays.

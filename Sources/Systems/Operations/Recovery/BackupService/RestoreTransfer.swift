@@ -149,7 +149,8 @@ private actor ContentReader {
   @Sendable func next() async throws -> [UInt8]? {
     if isCancelled { throw CancellationError() }
     if let piece = afterLine.take() { return piece }
-    var iterator = pieces
+    // This is safe because only one task at a time asks for the next piece.
+    nonisolated(unsafe) var iterator = pieces
     let piece = try await iterator.next()
     pieces = iterator
     return piece

@@ -12,9 +12,6 @@ import System
 /// Describes the contents of the state folder and who writes to them. A "path" is relative to that folder, and a
 /// "source" is absolute.
 struct StateLayout: Sendable {
-  /// A resource with the paths of its folders, by their names.
-  typealias ResourceFolders = (resource: Resource, files: [String: String])
-
   /// A set of folders that must be copied at the same moment.
   struct Group: Sendable {
     var title: String
@@ -50,7 +47,9 @@ struct StateLayout: Sendable {
   }
 
   /// Returns the daemon's own folders without symbolic links, including those on other disks.
-  func ownFolders() throws -> [String] { try (folders() + ["."]).map(source) + [Files.resolved(context.folders.runtime)] }
+  func ownFolders() throws -> [String] {
+    try (folders() + ["."]).map(source) + [Files.resolved(context.folders.runtime)]
+  }
 
   /// Returns the folders directly in the state folder. They may be links to other disks.
   func folders() throws -> [String] { try names().filter { Files.isDirectory(source($0)) } }
@@ -86,9 +85,9 @@ struct StateLayout: Sendable {
     }
   }
 
-  /// Returns the resources that have folders on this node, and the titles of those whose data is missing.
-  func resources() async throws -> (held: [ResourceFolders], missing: [String]) {
-    var held: [ResourceFolders] = []
+  /// Returns the resources that have data on this node, and the titles of those whose data is missing.
+  func resources() async throws -> (held: [Manifest.HeldResource], missing: [String]) {
+    var held: [Manifest.HeldResource] = []
     var missing: [String] = []
     for (kind, owner) in owners.sorted(by: { $0.key < $1.key }) {
       // Resources that are being deleted are included, since a volume stays in use until its cells have ended.
@@ -99,11 +98,10 @@ struct StateLayout: Sendable {
         if files == nil || files == [:] && hadData, try await context.store.find(resource.key)?.isDeleting == false {
           missing.append(resource.title)
         }
-        let folders = (files ?? [:]).filter { Files.isDirectory($0.value) }.mapValues {
-          String($0.dropFirst(state.count + 1))
-        }
+        guard let paths = files?.mapValues({ String($0.dropFirst(state.count + 1)) }), !paths.isEmpty else { continue }
+        let folders = paths.filter { Files.isDirectory("\(state)/\($0.value)") }
         resource.status = [:]
-        if !folders.isEmpty { held.append((resource, folders)) }
+        held.append(.init(resource: resource, folders: folders, singleFiles: paths.filter { folders[$0.key] == nil }))
       }
     }
     return (held, missing)
@@ -111,8 +109,8 @@ struct StateLayout: Sendable {
 
   /// Returns one group for each resource and each host path. Groups are merged where one cell writes to several, since a
   /// database may have its log on another volume than its tables.
-  func groups(of resources: [ResourceFolders], and hostRoots: [HostRoot]) async -> [Group] {
-    var groups = resources.map { Group(title: $0.resource.title, folders: $0.files.values.sorted()) }
+  func groups(of resources: [Manifest.HeldResource], and hostRoots: [HostRoot]) async -> [Group] {
+    var groups = resources.map { Group(title: $0.resource.title, folders: $0.folders.values.sorted()) }
     groups += hostRoots.map { Group(title: $0.path, hostRoots: [$0]) }
     var indices: [String: Int] = [:]
     for (index, group) in groups.enumerated() { for path in sources(of: group) { indices[path] = index } }

@@ -52,7 +52,8 @@ enum BackupCommands {
   }
 
   private static let run = Command(
-    "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted. `aether backup cancel` ends it.",
+    "run", "Back up all nodes now",
+    discussion: "The backup continues if this command is interrupted. `aether backup cancel` ends it.",
     options: [.json],
     operands: [nameOperand]
   ) { arguments in
@@ -77,7 +78,8 @@ enum BackupCommands {
   }
 
   private static let list = Command(
-    "list", "List the backups in the repository, in the order in which they were made", options: [.json], operands: [nameOperand]
+    "list", "List the backups in the repository, in the order in which they were made", options: [.json],
+    operands: [nameOperand]
   ) { arguments in
     let answer = V1.BackupRuns(try await APIClient(arguments).call("GET", path(arguments, "runs")))
     var table = Table(["ID", "STATE", "NODE"])
@@ -97,7 +99,7 @@ enum BackupCommands {
   }
 
   private static let restore = Command(
-    "restore", "Restore one volume, machine, snapshot, agent or host path, or the files of a cell",
+    "restore", "Restore one volume, machine, snapshot, agent, app, automaton, cell or host path",
     discussion: """
       Nothing is ever overwritten: use --as, or first delete the resource or move the path away.
       examples:
@@ -136,7 +138,8 @@ enum BackupCommands {
     return .object(body)
   }
 
-  private static func restore(hostPath: String, _ arguments: ParsedArguments, _ client: APIClient) async throws -> Int32 {
+  private static func restore(hostPath: String, _ arguments: ParsedArguments, _ client: APIClient) async throws -> Int32
+  {
     guard !arguments.isGiven("of") else { throw UsageError("--of is not for a host path", path: arguments.path) }
     let body = restoreOptions(arguments).with(["path": .string(hostPath)])
     let result = V1.RestoredPath(try await postShowingProgress(path(arguments, "restores"), body: body, client))

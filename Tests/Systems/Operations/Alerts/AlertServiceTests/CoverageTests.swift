@@ -102,7 +102,8 @@ extension Bench {
   @Test func onlyASuccessorResolvesAToken() {
     var bench = Bench(["groupWait": 0, "when": ["expiring": "14d"]], privilege: .administrator)
     var tokens = [
-      token("bob/laptop", holder: "bob", from: 0, to: 30 * day), token("bob/ci", holder: "bob", from: day, to: 365 * day),
+      token("bob/laptop", holder: "bob", from: 0, to: 30 * day),
+      token("bob/ci", holder: "bob", from: day, to: 365 * day),
     ]
     #expect(bench.send(seeing: tokens, at: 20 * day) == ["bob/laptop Expiring firing"])
     tokens.append(token("bob/new", holder: "bob", from: 21 * day, to: 51 * day))

@@ -51,10 +51,12 @@ private func refusingFullMailbox(_ recipient: Recipient) -> DeliveryOutcome {
     #expect(bench.deliver(at: 902) { _ in .accepted }.map(\.notice.lengthMax) == [nil])
   }
 
-  @Test(arguments: [
-    ("120", 120_000), ("1.5", 1500), ("86400", 3_600_000), ("inf", 3_600_000), ("nan", nil), ("-1", nil), ("soon", nil),
-    ("Tue, 05 Jan 2027 06:01:00 GMT", 60_000), ("Tue, 05 Jan 2027 05:00:00 GMT", nil),
-  ] as [(String, Int?)])
+  @Test(
+    arguments: [
+      ("120", 120_000), ("1.5", 1500), ("86400", 3_600_000), ("inf", 3_600_000), ("nan", nil), ("-1", nil),
+      ("soon", nil),
+      ("Tue, 05 Jan 2027 06:01:00 GMT", 60_000), ("Tue, 05 Jan 2027 05:00:00 GMT", nil),
+    ] as [(String, Int?)])
   func retryAfterIsReadByTheClockOfTheServer(value: String, milliseconds: Int?) {
     let headers: HTTPClient.Headers = ["Retry-After": value, "Date": "Tue, 05 Jan 2027 06:00:00 GMT"]
     #expect(HTTPEndpoint.retryAfter(in: headers, at: Bench.time(0)) == milliseconds.map { .milliseconds($0) })

@@ -6,7 +6,8 @@ import Testing
 
 private let origin = Notice.Origin(alert: Bench.key, node: "pi", url: "https://console.example")
 private let anywhere = HTTPEndpoint.Target("https://a.example/")!
-private let hostile = "@everyone <!channel> <at>ada</at> [a](HTTPS://a.example) WWW.a.example **b** <\u{301}@1> {{DATE()}}"
+private let hostile =
+  "@everyone <!channel> <at>ada</at> [a](HTTPS://a.example) WWW.a.example **b** <\u{301}@1> {{DATE()}}"
 
 private func problem(_ name: String, message: String = "failed", kind: String = "Process") -> Problem {
   Problem(
@@ -39,7 +40,8 @@ private func contains(_ payload: Payload, _ part: String) -> Bool { payload.body
     #expect(WebhookFormat.detected(from: try #require(HTTPEndpoint.Target(url))) == format)
   }
 
-  @Test(arguments: [(WebhookFormat.discord, 2000), (.slack, 4000), (.ntfy, 4095), (.teams, 14_000)], ["&", "_", "😀", "{"])
+  @Test(
+    arguments: [(WebhookFormat.discord, 2000), (.slack, 4000), (.ntfy, 4095), (.teams, 14_000)], ["&", "_", "😀", "{"])
   func theLongestTextsFitTheLimits(service: (format: WebhookFormat, limit: Int), filler: String) {
     var worst = problem("s/" + String(repeating: "_", count: 510), kind: "Initiative")
     worst.message = String(repeating: filler, count: Problem.messageLengthMax)
@@ -62,7 +64,8 @@ private func contains(_ payload: Payload, _ part: String) -> Bool { payload.body
     switch format {
     case .text, .slack: #expect(!contains(payload, "<"))
     case .discord: #expect(!contains(payload, "**") && !contains(payload, " [a") && !contains(payload, " <"))
-    case .teams: #expect(!contains(payload, "<at>") && !contains(payload, "{{DATE") && !contains(payload, "TextBlock\",\"text"))
+    case .teams:
+      #expect(!contains(payload, "<at>") && !contains(payload, "{{DATE") && !contains(payload, "TextBlock\",\"text"))
     default: #expect(payload.headers["Markdown"] == nil)
     }
   }
@@ -75,7 +78,8 @@ private func contains(_ payload: Payload, _ part: String) -> Bool { payload.body
   @Test func detailsGoBeforeProblemsAndTheLinkStays() {
     var vote = problem("s/7", kind: "Initiative")
     vote.details = String(repeating: "+ line\n", count: 300)
-    let payload = WebhookFormat.discord.render(Notice(problems: [vote, problem("web")]), from: origin, for: anywhere).payload
+    let payload = WebhookFormat.discord.render(Notice(problems: [vote, problem("web")]), from: origin, for: anywhere)
+      .payload
     #expect(!contains(payload, "+ line") && contains(payload, "too long") && contains(payload, "process web"))
     #expect(contains(payload, "<https://console.example/#/swarms/s/initiatives/7>"))
   }

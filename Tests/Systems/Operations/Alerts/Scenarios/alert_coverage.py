@@ -39,7 +39,10 @@ def other_owners_while_the_owner_is_an_administrator(node):
     own = Hook(None)
     for name, hook, watch in [("everyone", everyone, {"owners": ["*"]}), ("own", own, {})]:
         spec = {"groupWait": 0, "when": {"failed": True}, "watch": watch, "webhook": webhook(hook)}
-        node.sh("aether apply --owner ada --wait -f -", json.dumps({"kind": "Alert", "metadata": {"name": name}, "spec": spec}))
+        node.sh(
+            "aether apply --owner ada --wait -f -",
+            json.dumps({"kind": "Alert", "metadata": {"name": name}, "spec": spec}),
+        )
     fail(node, "bob", "web")
     fail(node, "ada", "web")
     until(lambda: names(everyone) == {("bob", "shop/web", "Failed"), (None, "shop/web", "Failed")})
@@ -67,7 +70,9 @@ def tokens_and_certificates(node):
     node.sh(f"{NEW_CERTIFICATE} -keyout key.pem -out site.pem -subj /CN=site -addext subjectAltName=DNS:given.example")
     routes = {"http": [f"127.0.0.1:{free_port()}"], "https": [f"127.0.0.1:{free_port()}"]}
     node.start(rate=FAST, agents={"spares": 0}, routes=routes, authorities=[{"file": node.folder + "/other.pem"}])
-    node.sh("aether user add ada; aether user token ada --for 2d; aether user add bob; aether user token bob --for 365d")
+    node.sh(
+        "aether user add ada; aether user token ada --for 2d; aether user add bob; aether user token bob --for 365d"
+    )
     node.sh("aether pki issue ci --ttl 2d")
     files = {"certificate": node.folder + "/site.pem", "key": node.folder + "/key.pem"}
     for name, tls in [("given", {"files": files}), ("renewed", {"issuer": "node"})]:

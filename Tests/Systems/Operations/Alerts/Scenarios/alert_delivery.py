@@ -138,7 +138,9 @@ def the_clock_jumps(node):
         fail(node, name)
         firing.add((f"shop/{name}", "Failed", "firing"))
         expected.append(set(firing))
-        until(lambda: [problem["told"] for problem in status(node)["problems"]] == [{"webhook": "firing"}] * len(firing))
+        until(
+            lambda: [problem["told"] for problem in status(node)["problems"]] == [{"webhook": "firing"}] * len(firing)
+        )
         same(hook.told(), expected)
 
 

@@ -6,9 +6,11 @@ import Testing
 
 @Suite struct RepositoryTests {
   @Test(arguments: [
-    ("/mnt/a", "/mnt/a/nodes/w1"), ("local:/mnt/a", "/mnt/a/nodes/w1"), ("sftp:ada@host:/a", "sftp:ada@host:/a/nodes/w1"),
+    ("/mnt/a", "/mnt/a/nodes/w1"), ("local:/mnt/a", "/mnt/a/nodes/w1"),
+    ("sftp:ada@host:/a", "sftp:ada@host:/a/nodes/w1"),
     ("s3:https://host/a/", "s3:https://host/a//nodes/w1"), ("azure:box:/", "azure:box:/nodes/w1"),
-    ("gs:bucket:/a", "gs:bucket:/a/nodes/w1"), ("b2:bucket", "b2:bucket:/nodes/w1"), ("b2:bucket:a", "b2:bucket:a/nodes/w1"),
+    ("gs:bucket:/a", "gs:bucket:/a/nodes/w1"), ("b2:bucket", "b2:bucket:/nodes/w1"),
+    ("b2:bucket:a", "b2:bucket:a/nodes/w1"),
     ("swift:box:/a/", "swift:box:/a/nodes/w1"), ("rclone:drive:", "rclone:drive:nodes/w1"),
     ("rest:https://host", "rest:https://host/node-w1/"), ("rest:https://host/ada/", "rest:https://host/ada/node-w1/"),
     ("rest:https://host/ada/a", "rest:https://host/ada/a-node-w1/"),
@@ -35,7 +37,9 @@ import Testing
   func aManifestCannotLeadOutOfTheDownload(member: String) throws {
     var manifest = try #require(Manifest().json.objectValue)
     _ = try Manifest(.object(manifest))
-    for changed in try #require(JSON.parse("{\(member)}").objectValue).members { manifest[changed.name] = changed.value }
+    for changed in try #require(JSON.parse("{\(member)}").objectValue).members {
+      manifest[changed.name] = changed.value
+    }
     #expect(throws: APIError.self) { try Manifest(.object(manifest)) }
   }
 }

@@ -29,7 +29,9 @@ def last_run(node):
 
 
 def mount(node, name, *sources):
-    mounts = [{"source": f"{node.folder}/{source}", "target": target, "mode": "readWrite"} for source, target in sources]
+    mounts = [
+        {"source": f"{node.folder}/{source}", "target": target, "mode": "readWrite"} for source, target in sources
+    ]
     node.apply("Cell", name, mounts=mounts)
 
 

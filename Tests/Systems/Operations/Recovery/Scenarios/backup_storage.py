@@ -41,7 +41,9 @@ def serve(node, protocol, options):
         raise Skipped("the servers come from conda-forge")
     port = free_port()
     node.sh("mkdir -p served")
-    node.spawn(f"{RCLONE} serve {protocol} served --addr 127.0.0.1:{port} {options} --config /dev/null >server.log 2>&1")
+    node.spawn(
+        f"{RCLONE} serve {protocol} served --addr 127.0.0.1:{port} {options} --config /dev/null >server.log 2>&1"
+    )
     until(lambda: node.succeeds(f"curl -s http://127.0.0.1:{port}"))
     return port
 
@@ -92,11 +94,15 @@ def a_lock_is_not_damage(node):
     declare_backup(node, keep={"last": 1}, verifyPercent=0)
     node.sh(RUN)
     # A check that reads all data would find this.
-    node.sh("printf rot | dd of=$(ls -S repository/data/*/* | sed -n 1p) bs=1 seek=40 conv=notrunc; cp -a repository before")
+    node.sh(
+        "printf rot | dd of=$(ls -S repository/data/*/* | sed -n 1p) bs=1 seek=40 conv=notrunc; cp -a repository before"
+    )
     other = node.spawn("restic -q --no-cache -r repository backup --stdin --host other", stdin=subprocess.PIPE)
     until(lambda: node.sh("ls repository/locks"))
     result = node.result(RUN)
-    assert result.returncode == 0 and "left to the next backup, since the repository is already locked" in result.stderr, result
+    assert (
+        result.returncode == 0 and "left to the next backup, since the repository is already locked" in result.stderr
+    ), result
     same(len(run_ids(node)), 2)
 
     verifying = node.spawn("aether backup verify all 2>verify.log")

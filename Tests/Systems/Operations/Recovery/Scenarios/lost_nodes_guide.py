@@ -55,6 +55,7 @@ def follow_on(hosts, section):
         print(name, step.splitlines()[0], flush=True)
         if step.startswith("systemctl start"):
             hosts[name].start()
+            until(lambda name=name: hosts[name].get("node w2")["status"].get("connected"))
         elif not step.startswith("systemctl stop"):
             step = re.sub(r"^aetherd (\w+)", r"aetherd \1 --root state -c aetherd.yaml", step)
             follow(hosts[name], f"```console\n$ {step}```")
@@ -81,7 +82,9 @@ def from_lost_nodes_to_a_serving_application(_):
         declare_backup(leader, name="nightly")
         leader.sh("aether backup run nightly; echo $RESTIC_PASSWORD >password")
         page = read(PROJECT + "/docs/guides/lost-nodes.md") + "\n"
-        page = page.replace("127.0.0.1:8080", f"127.0.0.1:{port}").replace("/mnt/backup/aether", leader.folder + "/repository")
+        page = page.replace("127.0.0.1:8080", f"127.0.0.1:{port}").replace(
+            "/mnt/backup/aether", leader.folder + "/repository"
+        )
         _, lost_worker, lost_control_planes = page.split("\n## ")
 
         lose(first)

@@ -23,7 +23,9 @@ def database():
 def rehearse(original, spare, options=""):
     """Restores the original's repository on a spare host, with the original's configuration."""
     spare.environment["RESTIC_PASSWORD"] = original.environment["RESTIC_PASSWORD"]
-    printed = spare.sh(f"aetherd restore --root state -c aetherd.yaml {original.folder}/repository --rehearse {options}")
+    printed = spare.sh(
+        f"aetherd restore --root state -c aetherd.yaml {original.folder}/repository --rehearse {options}"
+    )
     assert "this is a rehearsal" in printed, printed
     spare.start()
 
@@ -64,7 +66,9 @@ def a_rehearsal_does_nothing_in_the_name_of_the_original(node):
     node.apply("Cell", "chores", mounts=[{"volume": "marks", "target": "/srv"}], wait=None)
     node.sh("aether volume create marks; aether exec db -- sh -c 'echo rows >/srv/table'")
     node.apply("Job", "chores/mark", wait=None, command=["sh", "-c", "echo run >>/srv/runs"], schedule="@every 1s")
-    node.apply("Alert", "all", wait="Ready", groupWait="0s", webhook={"url": f"http://127.0.0.1:{hook.port}", "private": True})
+    node.apply(
+        "Alert", "all", wait="Ready", groupWait="0s", webhook={"url": f"http://127.0.0.1:{hook.port}", "private": True}
+    )
     until(lambda: node.succeeds("aether exec chores -- test -s /srv/runs"))
     declare_backup(node, schedule="@every 1s")
     until(lambda: "lastSuccessAt" in node.get("backup all")["status"])
@@ -111,7 +115,12 @@ def a_rehearsal_stays_out_of_the_cluster(_):
             spare.start = lambda spare=spare: Node.start(spare)
             rehearse(leader, spare, "--node " + name)
             spare.refuses("aether node leave --force", "rehearsing" if name == "w1" else "")
-            same(spare.sh(f"ss -Hlntup | grep pid={spare.daemon.pid}, | grep -c -e :7444 -e :{leader.link_port}", status=1), "0")
+            same(
+                spare.sh(
+                    f"ss -Hlntup | grep pid={spare.daemon.pid}, | grep -c -e :7444 -e :{leader.link_port}", status=1
+                ),
+                "0",
+            )
         assert "rehearsing" in cluster["spare-w1"].result("aether node status").stdout
         # The copy of the control plane has a store of its own, and can try the restore of a worker's data.
         spare.sh(f"aether node uncordon c1; {RESTORE} volume/data --as copy")

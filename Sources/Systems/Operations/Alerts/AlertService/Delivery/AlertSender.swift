@@ -12,9 +12,12 @@ final class AlertSender: Sendable {
   private let secrets: (any SecretSource)?
   /// The URL of the API, which notices link to unless the alert names a console.
   private let url: String
+  private let isRehearsal: Bool
   private let shared = Mutex<HTTPClient?>(nil)
 
-  init(secrets: (any SecretSource)?, url: String) {
+  /// - Parameter isRehearsal: Whether this host is a restored copy, which must send nothing in the original's name.
+  init(secrets: (any SecretSource)?, url: String, isRehearsal: Bool = false) {
+    self.isRehearsal = isRehearsal
     self.secrets = secrets
     self.url = url
   }
@@ -38,7 +41,8 @@ final class AlertSender: Sendable {
   /// Returns the options for a connection to a receiver. Every notice, test and heartbeat asks for them before it
   /// resolves a name or connects, so an error from here stops all outgoing traffic of alerts.
   func connectionOptions(for server: Server, _ path: NetworkPath) async throws -> HTTPClient.Options {
-    try await path.options(for: server)
+    guard !isRehearsal else { throw DeliveryError("this host is rehearsing a restore, and sends no alerts") }
+    return try await path.options(for: server)
   }
 
   /// Makes one attempt to send a notice, and returns the outcome for each recipient.

@@ -22,7 +22,9 @@ struct Webhook: Sendable {
     let fitted = format.render(notice, from: origin, for: target)
     guard let refusal = try await endpoint.send(fitted.payload, to: target, owner: owner, sender) else { return }
     var error = refusal.error
-    if Self.tooLongStatuses.contains(refusal.status), fitted.canBeShorter { error.refusedLength = fitted.payload.length }
+    if Self.tooLongStatuses.contains(refusal.status), fitted.canBeShorter {
+      error.refusedLength = fitted.payload.length
+    }
     throw error
   }
 }

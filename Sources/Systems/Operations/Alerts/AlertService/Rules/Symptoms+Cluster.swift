@@ -41,7 +41,8 @@ extension Symptoms {
   /// Records whether etcd answers the control plane `node`.
   mutating func observeQuorum(isLost: Bool, from node: String, at now: Timestamp) {
     guard isLost, watchesQuorum, let delay = spec.notReady else { return set(nil, for: .noQuorum, of: Self.etcd) }
-    let message = "has no quorum, or \(node) cannot reach it; until it is back, \(node) cannot change or schedule anything"
+    let message =
+      "has no quorum, or \(node) cannot reach it; until it is back, \(node) cannot change or schedule anything"
     let symptom = Symptom(since: now, firesAt: now + delay, message: message)
     set(all[Self.etcd]?[.noQuorum] ?? symptom, for: .noQuorum, of: Self.etcd)
   }

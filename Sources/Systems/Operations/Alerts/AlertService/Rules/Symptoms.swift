@@ -121,7 +121,8 @@ struct Symptoms: Sendable {
 
   private mutating func checkRestarts(of resource: Resource, _ subject: Subject, _ findings: inout Findings) {
     let now = findings.now
-    guard let rule = spec.restarts, let times = newRestarts(of: resource, subject, isListed: findings.isListed, at: now),
+    guard let rule = spec.restarts,
+      let times = newRestarts(of: resource, subject, isListed: findings.isListed, at: now),
       times.count(where: { now - $0 <= rule.within }) >= rule.count || findings.wasFiring(.restarts)
     else { return }
     let lastExit = Typed<V1.Process>(resource)?.status.lastExit
