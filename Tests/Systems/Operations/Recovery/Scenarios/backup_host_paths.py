@@ -139,7 +139,8 @@ def one_path_costs_no_other_file(node):
     declare_backup(node, include=[node.folder + "/host"], keep={"last": 1})
     result = node.result(RUN)
     assert result.returncode == 0 and "too long or too deep" in result.stderr, result
-    assert "lacks node_modules/" in node.result(f"{RESTORE} volume/data --as copy").stderr
+    result = node.result(f"{RESTORE} volume/data --as copy")
+    assert result.returncode == 0 and "lacks files/data/node_modules/" in result.stderr, result
     same(node.sh("aether run --rm -v copy:/srv -- cat /srv/table"), "rows")
     node.sh("aether delete volume data copy --purge")
 

@@ -105,6 +105,7 @@ def a_lock_is_not_damage(node):
     ), result
     same(len(run_ids(node)), 2)
 
+    node.sh("touch verify.log")
     verifying = node.spawn("aether backup verify all 2>verify.log")
     until(lambda: "waiting, since the repository is already locked" in read(node.folder + "/verify.log"))
     verifying.kill()

@@ -33,7 +33,12 @@ http.server.HTTPServer(("", 8080), Handler).serve_forever()"""
 def shop(port):
     database = {"name": "db", "command": ["sh", "-c", DATABASE], "user": 65534, "stop": {"signal": "SIGINT"}}
     database["mounts"] = [{"volume": "data", "target": "/srv"}]
-    web = {"name": "web", "command": ["python3", "-c", WEB], "stop": {"signal": "SIGINT"}, "readiness": {"tcp": 8080}}
+    web = {
+        "name": "web",
+        "command": ["python3", "-c", WEB],
+        "stop": {"signal": "SIGINT"},
+        "probes": {"readiness": {"tcp": 8080}},
+    }
     return json.dumps(document("Pod", "shop", containers=[database, web], ports=[{"port": 8080, "hostPort": port}]))
 
 

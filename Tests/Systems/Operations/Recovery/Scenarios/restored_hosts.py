@@ -80,7 +80,7 @@ def a_rehearsal_does_nothing_in_the_name_of_the_original(node):
         rehearse(node, spare)
         until(lambda: spare.result("aether exec db -- cat /srv/table").stdout == "rows\n")
         runs = until(lambda: spare.result("aether exec chores -- cat /srv/runs").stdout)
-        spare.apply("Process", "chores/failing", wait="Failed", command=["false"])
+        spare.apply("Process", "chores/failing", wait="Failed", command=["false"], restart={"policy": "never"})
         for command in [RUN, "aether backup verify all", "aether job run chores/mark", "aether alert test all"]:
             spare.refuses(command, "rehearsing a restore")
         spare.kill()
@@ -125,7 +125,7 @@ def a_rehearsal_stays_out_of_the_cluster(_):
         # The copy of the control plane has a store of its own, and can try the restore of a worker's data.
         spare.sh(f"aether node uncordon c1; {RESTORE} volume/data --as copy")
         same(spare.sh("aether run --rm -v copy:/srv -- ls /srv"), "rows")
-        leader.refuses("aether get volume copy", "not found")
+        leader.refuses("aether get volume copy", "does not exist")
         same((cluster.status("w1")["connected"], leader.get("node c1")["spec"]["cordoned"]), (False, True))
 
 
@@ -133,7 +133,9 @@ def a_rehearsal_stays_out_of_the_cluster(_):
 def any_data_goes_onto_any_node(cluster):
     leader, first, second = cluster.leader, cluster["w1"], cluster["w2"]
     leader.apply("Volume", "data", wait=None, placement={"node": "w1"}, size="64Mi")
-    leader.sh("aether run --rm -v data:/srv -- sh -c 'head -c 20M /dev/urandom >/srv/large; chown 7:8 /srv/large'")
+    leader.sh(
+        "aether run --rm --cap-add CHOWN -v data:/srv -- sh -c 'head -c 20M /dev/urandom >/srv/large; chown 7:8 /srv/large'"
+    )
     read_volume = "aether run --rm -v {}:/srv -- sh -c 'sha256sum /srv/large; stat -c %u:%g /srv/large'"
     expected = leader.sh(read_volume.format("data"))
     first.sh("mkdir uploads; echo picture >uploads/cat")
