@@ -1,4 +1,5 @@
 import { hrefOf } from "@/data/route";
+import { kindOf } from "@/data/session";
 import { specOf, statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Age, Badge, type Column, counted, Empty, Facts, label, Section, Table } from "@/ui";

@@ -6,8 +6,8 @@ import os
 from alert_receivers import Service
 from cluster import Cluster, clustered
 from etcd_servers import Etcd
-from alert_clock import MovableClock
 from node import main, read, same, scenario, until, write
+from wall_clock import WallClock
 from webhook import Hook
 
 
@@ -34,13 +34,13 @@ def a_lost_node(cluster):
 def unused_join_tokens(_):
     with Cluster() as cluster:
         leader = cluster.control_plane(start=False)
-        clock = MovableClock(leader)
+        clock = WallClock(leader)
         leader.start(clock.prefix)
         cluster.wait_connected("c1")
         # The worker uses up a token of one hour.
         cluster.worker("w1")
         leader.sh("aether node token; aether node token --for 30d")
-        clock.set_ahead(40 * 60)
+        clock.shift(40 * 60)
         hook = Hook(None)
         leader.apply("Alert", "all", wait="Firing", groupWait=0, when={"expiring": "14d"}, webhook=webhook(hook))
         [alert] = until(lambda: hook.seen)[0]["alerts"]

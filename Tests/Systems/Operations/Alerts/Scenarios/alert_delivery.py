@@ -8,8 +8,8 @@ from datetime import UTC, datetime, timedelta
 from alert_receivers import Discord, Ntfy, Service, Slack, SmallReceiver, Teams
 from chats import FAST
 from mailbox_server import Mailbox
-from alert_clock import MovableClock
 from node import main, read, same, scenario, until
+from wall_clock import WallClock
 from webhook import Hook
 
 HOSTILE = "@everyone <!channel> [a](https://a.example)"
@@ -125,7 +125,7 @@ def heartbeats(node):
 
 @scenario
 def the_clock_jumps(node):
-    clock = MovableClock(node)
+    clock = WallClock(node)
     start(node, clock.prefix)
     hook = Hook(None)
     webhook = {"url": f"http://127.0.0.1:{hook.port}", "private": True}
@@ -134,7 +134,7 @@ def the_clock_jumps(node):
     firing = set()
     expected = []
     for name, days in [("before", 0), ("ahead", 20), ("back", 0)]:
-        clock.set_ahead(days * 86_400)
+        clock.shift(days * 86_400)
         fail(node, name)
         firing.add((f"shop/{name}", "Failed", "firing"))
         expected.append(set(firing))
