@@ -5,7 +5,8 @@ paths:
       tags: [compose]
       summary: "Work out the requests that deploy, start, stop, restart or remove a Compose project"
       description: >-
-        Changes nothing. The client pulls the images, asks again if there were any, and then carries out the steps in order.
+        Changes nothing. Send the same request to /v1/compose/runs to carry it out. A client that carries out the steps itself
+        pulls the images first, and asks again if there were any. Options that only runs have do not change the steps.
         Only the files and variables in the request exist; the daemon reads none of its own.
       requestBody:
         required: true
@@ -15,6 +16,63 @@ paths:
           description: "The plan. If a finding is an error, it has no steps."
           content: {application/json: {schema: {$ref: "#/components/schemas/ComposePlan"}}}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+  /v1/compose/runs:
+    post:
+      operationId: runCompose
+      tags: [compose]
+      summary: "Deploy, start, stop, restart or remove a Compose project"
+      description: >-
+        Checks the request, stores the project and starts a run. The daemon carries the run out with the caller's permissions,
+        also without the client and after a restart. Only the files and variables in the request exist, and those that are stored.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/ComposeRequest"}}}
+      responses:
+        "200":
+          description: "The findings, and the run. If a finding is an error, there is no run and nothing has changed."
+          content: {application/json: {schema: {$ref: "#/components/schemas/ComposeSubmission"}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+        "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/compose/projects/{project}/runs/{run}:
+    get:
+      operationId: followComposeRun
+      tags: [compose]
+      summary: "Follow a run until it ends"
+      description: "If the response ends without a line that has a state, the daemon is stopping. Ask again."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+        - {name: run, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: "JSON Lines, each a ComposeRunEvent"
+          content: {application/x-ndjson: {schema: {type: string}}}
+    delete:
+      operationId: cancelComposeRun
+      tags: [compose]
+      summary: "Cancel a run. What it has changed stays."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+        - {name: run, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: "How the run has ended"
+          content: {application/json: {schema: {$ref: "#/components/schemas/ComposeRunEvent"}}}
+  /v1/compose/projects/{project}/sources/{source}:
+    get:
+      operationId: getComposeSource
+      tags: [compose]
+      summary: "The stored files of a project, for editing"
+      description: "It needs the permissions apply and exec for all services of the files. None of them may need approval."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+        - {name: source, in: path, required: true, description: "An id in the project's spec.sources", schema: {type: string}}
+      responses:
+        "200":
+          description: "The texts of the YAML files, the paths of the others, and the names of the variables"
+          content: {application/json: {schema: {$ref: "#/components/schemas/ComposeSource"}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/compose/projects/{project}/services/{service}:
     get:
       operationId: checkComposeService
@@ -37,25 +95,126 @@ components:
       additionalProperties: false
       required: [action]
       properties:
-        action: {type: string, enum: [up, start, stop, restart, down]}
+        action: {type: string, enum: [up, create, start, stop, restart, down], description: "create is like up, but starts nothing. It has no plan."}
         name: {type: string, maxLength: 253, description: "The project. With up, it defaults to the name in the file."}
         files:
           type: array
-          maxItems: 256
+          maxItems: 1024
           description: "With up: compose.yaml, and the files that it refers to, such as .env or compose.override.yaml"
           items:
             type: object
             additionalProperties: false
             required: [path]
             properties:
-              path: {type: string, maxLength: 1024, description: "Relative to the project's directory"}
+              path: {type: string, maxLength: 4096, description: "Relative to the project's directory. With an origin it may be absolute, or - for standard input."}
               text: {type: string}
               base64: {type: string, description: "Instead of text, for binary content"}
+              stored: {type: boolean, description: "Instead of text: the content that the source has under this path"}
         variables: {type: object, additionalProperties: {type: string}, description: "With up: they override those in .env, as a shell's do"}
         profiles: {type: array, items: {type: string}, description: "With up: the active profiles"}
-        removeOrphans: {type: boolean, description: "With up: delete the services that are no longer in the file"}
-        services: {type: array, items: {type: string}, description: "With start, stop and restart: only these. Default: all."}
+        origin: {$ref: "#/components/schemas/ComposeOrigin"}
+        source: {type: string, description: "With up and name: the id of stored files to start from. Their variables and origin are kept."}
+        services: {type: array, items: {type: string}, description: "Only these. Default: all."}
+        noDependencies: {type: boolean, description: "With up, start and restart: leave out the services that the named ones need or restart"}
+        onlyDependencies: {type: boolean, description: "With up: start only those dependencies of the named services that are not running"}
+        removeOrphans: {type: boolean, description: "With up and down: delete the services that are no longer in the file"}
+        moved: {type: boolean, description: "With up: replace services that came from another directory of the same name"}
+        pull: {type: boolean, default: true, description: "With up: pull images as each pull_policy says. With false, the client has provided them."}
+        recreate: {type: string, enum: [changed, always, never], default: changed, description: "With up: which of the named services get new containers"}
+        recreateDependencies: {type: boolean, description: "With up: the dependencies of the named services get new containers"}
+        renewVolumes: {type: boolean, description: "With up: start with empty anonymous volumes, and keep copies of the old ones"}
+        scale: {type: object, additionalProperties: {type: integer, minimum: 0, maximum: 65535}, description: "With up: numbers of replicas by service"}
+        wait: {type: boolean, description: "With up and start: end when the services are healthy, not when they have started"}
+        timeoutSeconds: {type: integer, minimum: 0, description: "With up and start: the time that starting may take. A run ends after 24 hours in any case."}
+        graceSeconds: {type: integer, minimum: 0, maximum: 86400, description: "The time to stop a container. Default: its stop_grace_period"}
+        fileServices: {type: array, items: {type: string}, description: "With start, stop, restart and down: the services of the client's Compose file. Others are left alone unless they are named."}
+        fileVolumes: {type: array, items: {type: string}, description: "With down and fileServices: the volumes of that file. Others are kept."}
         volumes: {type: boolean, description: "With down: also delete the volumes, with their data"}
+    ComposeOrigin:
+      type: object
+      additionalProperties: false
+      required: [directory]
+      description: "With up: where the client has read the files. Relative paths then stand for paths on the node, and may be mounted."
+      properties:
+        directory: {type: string, description: "The client's working directory"}
+        files: {type: array, items: {type: string}, description: "The values of --file"}
+        envFiles: {type: array, items: {type: string}, description: "The values of --env-file"}
+        projectDirectory: {type: string, description: "The value of --project-directory"}
+        entries: {type: object, additionalProperties: {type: string}, description: "What the paths that the services mount are: missing, directory, file, largeFile or program"}
+        privateFiles: {type: array, items: {type: string}, description: "The files of secrets and configs that not everybody may read"}
+    ComposeSubmission:
+      type: object
+      required: [name, findings, unsetVariables]
+      properties:
+        name: {type: string, description: "The project"}
+        findings: {type: array, items: {$ref: "#/components/schemas/ComposeFinding"}}
+        unsetVariables: {type: array, items: {type: string}}
+        run: {type: string, description: "The id of the run"}
+    ComposeRunEvent:
+      type: object
+      properties:
+        message: {type: string, description: "What has been done"}
+        warning: {type: string}
+        activity: {type: string, description: "The progress of a long step, which replaces the one before"}
+        pod: {type: string, description: "A pod that has been brought up to date, or needed no change"}
+        state: {type: string, enum: [succeeded, failed, cancelled], description: "Only in the last line"}
+        failure: {$ref: "#/components/schemas/ComposeFailure"}
+    ComposeFailure:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: "As in the errors of the API"}
+        message: {type: string}
+    ComposeSource:
+      type: object
+      required: [files, variables, profiles]
+      properties:
+        files:
+          type: array
+          description: "The first is the Compose file"
+          items:
+            type: object
+            required: [path]
+            properties:
+              path: {type: string}
+              text: {type: string}
+              stored: {type: boolean, description: "Its content is not shown"}
+        variables: {type: array, items: {type: string}}
+        profiles: {type: array, items: {type: string}}
+        directory: {type: string, description: "The directory that the files came from"}
+    ProjectRun:
+      type: object
+      required: [id, action, author, startedAt, state]
+      properties:
+        id: {type: string}
+        action: {type: string}
+        author: {type: string}
+        startedAt: {type: string, format: date-time}
+        state: {type: string, enum: [running, succeeded, failed, cancelled]}
+        failure: {$ref: "#/components/schemas/ComposeFailure"}
+        plan: {$ref: "#/components/schemas/ProjectPlan"}
+    ProjectPlan:
+      type: object
+      required: [request, services, roles]
+      description: "What the daemon needs to go on with a run after a restart"
+      properties:
+        request: {$ref: "#/components/schemas/ComposeRequest"}
+        source: {type: string}
+        services: {type: array, items: {type: string}, description: "The services that it acts on"}
+        roles: {type: array, items: {type: string}, description: "The author's roles at the start"}
+        isListed: {type: boolean, description: "Whether the author is an administrator by the daemon's own lists"}
+        spiffeID: {type: string}
+        tenure: {type: string}
+        changedPods: {type: array, items: {type: string}, description: "The pods that up changes, once that is decided"}
+        resources: {type: array, items: {$ref: "#/components/schemas/Reference"}, description: "With down of named services: what they use"}
+    ProjectResourceStatus:
+      description: "Phases: Deploying, Starting, Stopping, Restarting, Removing, Ready, Failed, Stopped"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            runs: {type: array, items: {$ref: "#/components/schemas/ProjectRun"}, description: "The runs in progress and the latest others, oldest first"}
+            outdatedPods: {type: object, additionalProperties: {type: string}, description: "Pods that must be replaced while they are at this UID/REVISION"}
     ComposePlan:
       type: object
       required: [name, set, findings, unsetVariables, orphans, pulls, results, steps]

@@ -22,7 +22,7 @@ MODULES = {
     "DevicesSchema": ["device", "firmware", "rollout", "devices", "device-telemetry", "placements", "rollouts"],
     "SwarmSchema": ["swarm", "initiative", "swarms"],
     "ClusterSchema": ["node", "cluster"],
-    "ComposeSchema": ["compose"],
+    "ComposeSchema": ["project", "compose"],
     "OperationsSchema": [
         "alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "history", "host", "trash",
     ],

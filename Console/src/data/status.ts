@@ -44,7 +44,7 @@ export function valueAt(value: unknown, path: string): unknown {
 const phases = {
   good: "Running Ready Available Connected Idle Scheduled Working Online",
   busy: "Pending Starting Creating Recreating Installing Provisioning Progressing RollingOut Stopping Terminating " +
-    "Updating Connecting",
+    "Updating Connecting Deploying Removing Restarting",
   warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete Offline Withdrawing Withdrawn Unknown " +
     "Cordoned Draining",
   bad: "Failed BackOff Error Crashed Lost Firing Refused Unreachable NoQuorum",

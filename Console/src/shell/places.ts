@@ -64,7 +64,8 @@ export interface Place {
 
 /** In the order of their systems. */
 export function places(): Place[] {
-  const lists = readableKinds().map((kind) => ({ ...viewOf(kind), path: kind.plural, kind: kind.kind }));
+  const listed = readableKinds().filter((kind) => !viewOf(kind).isListedByPage);
+  const lists = listed.map((kind) => ({ ...viewOf(kind), path: kind.plural, kind: kind.kind }));
   const all: Place[] = [...lists, ...pages()];
   return all.sort((left, right) => rankOf(left.kind ?? left.path) - rankOf(right.kind ?? right.path));
 }

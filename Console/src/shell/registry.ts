@@ -40,6 +40,8 @@ export interface Page {
 export interface KindView {
   icon: string;
   section: Section;
+  /** Whether a page of its system lists these resources, so that the menu needs no list of the kind. */
+  isListedByPage?: boolean;
   /** In the plural; default: from the kind's name. */
   title?: string;
   /** What deleting one does to its data, such as `trashed: "its files"`. */

@@ -1577,6 +1577,19 @@ export type ProcessSpec = {
 };
 export type Process = Resource<ProcessSpec, Schemas["ProcessResourceStatus"]>;
 
+/** A Compose project with the files that it was deployed from. The daemon writes it for aether compose and the console. */
+export type ProjectSpec = {
+  /** The name in Compose, which its resources have as the label compose/project. */ name: string;
+  /** One entry for each set of Compose files that has been deployed under this name. */ sources?: Array<{
+    /** Identifies the entry in requests. */ id: string;
+    /** The Compose files. Their paths are absolute if they came from a directory. */ files?: Array<string>;
+    /** The services that the files declare. */ services?: Array<string>;
+    /** The secrets that hold the contents of all files, and the variables. No workload can use them. */ secrets?: Array<string>;
+    /** The salted SHA-256 hash of what the secrets hold. */ digest?: string;
+  }>;
+};
+export type Project = Resource<ProjectSpec, Schemas["ProjectResourceStatus"]>;
+
 /** Rolls out firmware to devices in stages. If too many fail, it stops and rolls back the updated devices. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each). */
 export type RolloutSpec = {
   /** The name of a Firmware. Immutable. */ firmware: string;
@@ -1866,6 +1879,7 @@ export interface Kinds {
   nodes: Node;
   pods: Pod;
   processes: Process;
+  projects: Project;
   rollouts: Rollout;
   routes: Route;
   secrets: Secret;
@@ -1892,6 +1906,7 @@ export interface Specs {
   Node: NodeSpec;
   Pod: PodSpec;
   Process: ProcessSpec;
+  Project: ProjectSpec;
   Rollout: RolloutSpec;
   Route: RouteSpec;
   Secret: SecretSpec;
@@ -1971,7 +1986,15 @@ export interface Schemas {
   ClusterSpread: { items: Array<{ owner: string; name: string; node: string; leaving: boolean }> };
   NodeAmounts: { cpu: number; memory: number; workloads: number };
   NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; memoryPressure?: string; overlay?: { range?: string; publicKey?: string; port?: number; peers?: Array<string>; message?: string }; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
-  ComposeRequest: { action: "up" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string }>; variables?: Record<string, string>; profiles?: Array<string>; removeOrphans?: boolean; services?: Array<string>; volumes?: boolean };
+  ComposeRequest: { action: "up" | "create" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string; stored?: boolean }>; variables?: Record<string, string>; profiles?: Array<string>; origin?: Schemas["ComposeOrigin"]; source?: string; services?: Array<string>; noDependencies?: boolean; onlyDependencies?: boolean; removeOrphans?: boolean; moved?: boolean; pull?: boolean; recreate?: "changed" | "always" | "never"; recreateDependencies?: boolean; renewVolumes?: boolean; scale?: Record<string, number>; wait?: boolean; timeoutSeconds?: number; graceSeconds?: number; fileServices?: Array<string>; fileVolumes?: Array<string>; volumes?: boolean };
+  ComposeOrigin: { directory: string; files?: Array<string>; envFiles?: Array<string>; projectDirectory?: string; entries?: Record<string, string>; privateFiles?: Array<string> };
+  ComposeSubmission: { name: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; run?: string };
+  ComposeRunEvent: { message?: string; warning?: string; activity?: string; pod?: string; state?: "succeeded" | "failed" | "cancelled"; failure?: Schemas["ComposeFailure"] };
+  ComposeFailure: { code: string; message: string };
+  ComposeSource: { files: Array<{ path: string; text?: string; stored?: boolean }>; variables: Array<string>; profiles: Array<string>; directory?: string };
+  ProjectRun: { id: string; action: string; author: string; startedAt: string; state: "running" | "succeeded" | "failed" | "cancelled"; failure?: Schemas["ComposeFailure"]; plan?: Schemas["ProjectPlan"] };
+  ProjectPlan: { request: Schemas["ComposeRequest"]; source?: string; services: Array<string>; roles: Array<string>; isListed?: boolean; spiffeID?: string; tenure?: string; changedPods?: Array<string>; resources?: Array<Schemas["Reference"]> };
+  ProjectResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; runs?: Array<Schemas["ProjectRun"]>; outdatedPods?: Record<string, string> };
   ComposePlan: { name: string; set: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; orphans: Array<string>; pulls: Array<string>; results: Array<Record<string, unknown>>; steps: Array<Schemas["ComposeStep"]> };
   ComposeFinding: { severity: "error" | "warning"; message: string; file?: string; line?: number; field?: string };
   ComposeStep: { action: "apply" | "delete" | "start" | "stop" | "restart" | "wait"; resources?: Array<Manifest>; targets?: Array<Schemas["Reference"]>; seconds?: number; service?: string; condition?: string; dependent?: string; optional?: boolean };
@@ -2179,6 +2202,9 @@ export interface Operations {
   "POST /v1/cluster/spread": { json: { dryRun?: boolean | null }; answer: Schemas["ClusterSpread"] };
   "POST /v1/cluster/recover": { json: { discard?: boolean | null; prefer?: Array<string> | null; dryRun?: boolean | null }; answer: Schemas["ClusterRecovery"] };
   "POST /v1/compose/plans": { json: Schemas["ComposeRequest"]; answer: Schemas["ComposePlan"] };
+  "POST /v1/compose/runs": { json: Schemas["ComposeRequest"]; answer: Schemas["ComposeSubmission"] };
+  "DELETE /v1/compose/projects/{project}/runs/{run}": { params: { project: string; run: string }; answer: Schemas["ComposeRunEvent"] };
+  "GET /v1/compose/projects/{project}/sources/{source}": { params: { project: string; source: string }; answer: Schemas["ComposeSource"] };
   "GET /v1/compose/projects/{project}/services/{service}": { params: { project: string; service: string }; query?: { condition?: "service_started" | "service_healthy" | "service_completed_successfully"; stage?: string; waited?: number }; answer: Schemas["ComposeProgress"] };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };

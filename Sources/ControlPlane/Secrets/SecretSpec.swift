@@ -11,6 +11,8 @@ public enum SecretSpec {
   /// Maximum bytes of all values together; sealed, they fit into one resource of the store.
   public static let bytesMax = 512 << 10
   public static let valuesMax = 256
+  /// The start of the names of secrets that the daemon keeps for itself. No workload can read them.
+  public static let reservedPrefix = "aether-projects/"
   static let nameBytesMax = 253
 
   /// The two maps from names to values.

@@ -15,15 +15,18 @@ import {
   showProgress,
   toast,
 } from "@/ui";
-import { blankFiles, type ProjectFile, withFiles } from "./files";
+import { withFiles } from "./files";
 import { type EditorPosition, FilesEditor } from "./FilesEditor";
+import { blankForm, commandOf, draftOf, type Form, requestOf, setDraft, storedForm } from "./form";
 import { Findings, Review } from "./Review";
-import { type Finding, hasErrors, type Plan, PlanError, planOf, type Request, runComposeCommand } from "./steps";
+import { type Finding, FindingsError, hasErrors, type Plan, planOf, runComposeCommand } from "./runs";
 import "./compose.css";
 
 interface Props {
   /** The project to update. */
   project?: string;
+  /** The id of the project's stored files to start from. */
+  source?: string;
   /** The initial text of the Compose file. */
   text?: string;
   /** The files that the user has dropped to open the dialog. */
@@ -31,53 +34,30 @@ interface Props {
   onClose: () => void;
 }
 
-interface Form {
-  name: string;
-  profiles: string;
-  files: ProjectFile[];
-  variables: Record<string, string>;
-  removeOrphans: boolean;
-}
-
-/**
- * The last form of each project, which its next update starts from. It stays in memory, since files may hold secrets.
- */
-const deployedForms = new Map<string, Form>();
-
-const profilesOf = ({ profiles }: Form) => profiles.split(/[\s,]+/).filter(Boolean);
-
-/** Returns the arguments of the `aether` command that does the same as the form. */
-function commandOf(form: Form): string[] {
-  const name = form.name.trim();
-  const command = ["compose"];
-  if (name) command.push("-p", name);
-  for (const profile of profilesOf(form)) command.push("--profile", profile);
-  command.push("up", "-d");
-  if (form.removeOrphans) command.push("--remove-orphans");
-  return command;
-}
-
-function requestOf(form: Form): Request {
-  return {
-    action: "up",
-    name: form.name.trim() || undefined,
-    files: form.files.map((file) => ({ ...file, path: file.path.trim().replace(/^\.\//, "") })),
-    variables: Object.fromEntries(Object.entries(form.variables).filter(([, value]) => value !== "")),
-    profiles: profilesOf(form),
-    removeOrphans: form.removeOrphans,
-  };
-}
-
 /** Takes the files of a Compose project, shows what they will change, and deploys them as `aether compose up` does. */
-export function DeployCompose({ project, text, dropped, onClose }: Props) {
-  const [form, setForm] = useState<Form>(() => ({
-    profiles: "",
-    files: text ? [{ ...blankFiles[0], text }] : blankFiles,
-    variables: {},
-    ...deployedForms.get(project ?? ""),
-    name: project ?? "",
-    removeOrphans: false,
-  }));
+export function DeployCompose(props: Props) {
+  const { project, source, text } = props;
+  const draftKey = `${project ?? ""}/${source ?? ""}`;
+  const [start, setStart] = useState<{ form: Form; note?: string } | undefined>(() => {
+    const draft = text ? undefined : draftOf(draftKey);
+    if (draft) return { form: draft, note: "These are your changes that have not been deployed. Cancel discards them." };
+    return project && source ? undefined : { form: blankForm(project, text) };
+  });
+  useEffect(() => {
+    if (start || !project || !source) return;
+    storedForm(project, source).then(
+      (form) => setStart({ form }),
+      (error) => setStart({ form: blankForm(project), note: errorText(error) }),
+    );
+  }, []);
+  return start ? <Editor {...props} {...start} draftKey={draftKey} /> : null;
+}
+
+/** The dialog, once the form that it starts from is known. */
+function Editor(
+  { project, dropped, onClose, form: firstForm, note, draftKey }: Props & { form: Form; note?: string; draftKey: string },
+) {
+  const [form, setForm] = useState(firstForm);
   const [position, setPosition] = useState<EditorPosition>({ index: 0 });
   const [plan, setPlan] = useState<Plan>();
   const [isReviewing, setReviewing] = useState(false);
@@ -98,6 +78,10 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     if (dropped) addFiles(dropped);
     return () => void (isOpen.current = false);
   }, []);
+  useEffect(() => {
+    const isEdited = form.files !== firstForm.files || Object.values(form.variables).some(Boolean);
+    if (isEdited) setDraft(draftKey, form);
+  }, [form]);
   useEffect(() => {
     if (error || plan && !isReviewing) outcomeElement.current?.scrollIntoView({ block: "nearest" });
   }, [plan, error]);
@@ -126,10 +110,12 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     const onProgress = (text: string) => isOpen.current ? setActivity({ text, isDeploying: true }) : showProgress(text);
     onProgress("Checking the files");
     setError(undefined);
-    setStartedDeploying(true);
-    deployedForms.set(name, form);
+    const onAccepted = () => {
+      setStartedDeploying(true);
+      setDraft(draftKey, undefined);
+    };
     try {
-      await runComposeCommand(requestOf(form), onProgress);
+      await runComposeCommand(requestOf(form), onProgress, onAccepted);
       currentCommand.set(command);
       toast(`Deployed ${name}`);
       if (!isOpen.current) return;
@@ -137,8 +123,8 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
       onClose();
     } catch (failure) {
       if (!isOpen.current) return report(failure);
-      if (!(failure instanceof PlanError)) return setError(failure);
-      setPlan(failure.plan);
+      if (!(failure instanceof FindingsError)) return setError(failure);
+      setPlan((last) => last && { ...last, findings: failure.findings });
       setReviewing(false);
     } finally {
       showProgress(undefined);
@@ -155,6 +141,10 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
   function close() {
     if (activity?.isDeploying) showProgress(activity.text);
     onClose();
+  }
+  function cancel() {
+    if (!activity?.isDeploying) setDraft(draftKey, undefined);
+    close();
   }
   function back() {
     setReviewing(false);
@@ -196,6 +186,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
             )
             : (
               <>
+                {note && <Notice>{note}</Notice>}
                 <Options form={form} isNameFixed={!!project} onChange={change} />
                 <FilesEditor
                   files={form.files}
@@ -207,7 +198,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
                   onSubmit={() => review()}
                 />
                 <Findings findings={findings} onShow={showFinding} />
-                <Variables values={form.variables} onChange={(variables) => change({ variables })} />
+                <Variables form={form} onChange={(variables) => change({ variables })} />
               </>
             )}
           <div className="stack compose-outcome" ref={outcomeElement}>
@@ -225,8 +216,8 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
             <div className="row actions">
               {isReviewing && !activity
                 ? <Button onClick={back}>Back</Button>
-                : <Button onClick={close}>{activity?.isDeploying ? "Continue in the background" : "Cancel"}</Button>}
-              <Button type="submit" look="primary" disabled={!form.files[0].text?.trim()} aria-busy={!!activity}>
+                : <Button onClick={cancel}>{activity?.isDeploying ? "Continue in the background" : "Cancel"}</Button>}
+              <Button type="submit" look="primary" disabled={!form.files[0].stored && !form.files[0].text?.trim()} aria-busy={!!activity}>
                 {isReviewing ? "Deploy" : "Review"}
               </Button>
             </div>
@@ -264,8 +255,9 @@ function Options(
   );
 }
 
-/** The inputs for the variables that the Compose file uses and no file sets. */
-function Variables({ values, onChange }: { values: Form["variables"]; onChange: (values: Form["variables"]) => void }) {
+/** The inputs for the variables that are stored, and for those that the Compose file uses and no file sets. */
+function Variables({ form, onChange }: { form: Form; onChange: (values: Form["variables"]) => void }) {
+  const values = form.variables;
   if (Object.keys(values).length === 0) return null;
   return (
     <div className="section" role="group" aria-label="Variables">
@@ -277,6 +269,7 @@ function Variables({ values, onChange }: { values: Form["variables"]; onChange: 
               className="mono"
               autoComplete="off"
               spellCheck={false}
+              placeholder={form.storedVariables.includes(name) ? "As stored" : undefined}
               value={value}
               onChange={({ target }) => onChange({ ...values, [name]: target.value })}
             />

@@ -3,7 +3,7 @@ import trash from "bootstrap-icons/svg/trash3.svg";
 import { CodeEditor } from "@/parts/CodeEditor";
 import { Button, Empty, Field, FileButton } from "@/ui";
 import type { ProjectFile } from "./files";
-import type { Finding } from "./steps";
+import type { Finding } from "./runs";
 
 /** The index of the file that is shown, and a line to scroll to. */
 export interface EditorPosition {
@@ -64,6 +64,7 @@ export function FilesEditor(
             <input
               className="mono"
               required
+              readOnly={file.stored}
               placeholder="secrets/password.txt"
               value={file.path}
               onChange={({ target }) => change({ path: target.value })}
@@ -74,7 +75,14 @@ export function FilesEditor(
       )}
       {/* Escape lets Tab leave the editor, and must not close the dialog with the text in it. */}
       <div className="compose-editor" onKeyDown={(event) => event.key === "Escape" && event.preventDefault()}>
-        {file.text === undefined ? <Empty title="A binary file">It is sent as it is.</Empty> : (
+        {file.stored && (
+          <Empty title="A stored file">
+            <p>It may hold secrets, so its content is not shown.</p>
+            <Button onClick={() => change({ stored: undefined, text: "" })}>Write it again</Button>
+          </Empty>
+        )}
+        {file.base64 !== undefined && <Empty title="A binary file">It is sent as it is.</Empty>}
+        {file.text !== undefined && (
           <CodeEditor
             key={index}
             label={`Text of ${file.path || "the file"}`}

@@ -6,6 +6,7 @@ import trash from "bootstrap-icons/svg/trash3.svg";
 import upload from "bootstrap-icons/svg/upload.svg";
 import type { Resource } from "aether";
 import { go, href, hrefOf } from "@/data/route";
+import { client } from "@/data/client";
 import { can } from "@/data/session";
 import { statusOf } from "@/data/status";
 import {
@@ -16,9 +17,11 @@ import {
   FormDialog,
   label,
   Loading,
+  Notice,
   PageFrame,
   perform,
   Phase,
+  report,
   ResourceTable,
   Section,
   showProgress,
@@ -26,8 +29,8 @@ import {
   toast,
   useCommand,
 } from "@/ui";
-import { canStart, canStop, type Project, type Service, State, textCell } from "./project";
-import { runComposeCommand } from "./steps";
+import { canStart, canStop, type Project, type Service, State, storedSources, textCell } from "./project";
+import { routeOfRun, runComposeCommand } from "./runs";
 
 const ProjectLogs = lazy(() => import("./ProjectLogs"));
 
@@ -76,7 +79,9 @@ const otherColumns: Column<Resource>[] = [
 ];
 
 /** The page of a project. `rest` is the path after the project's name: the tab, and for logs the service. */
-export function ProjectPage({ project, rest, onUpdate }: { project: Project; rest: string[]; onUpdate?: () => void }) {
+export function ProjectPage(
+  { project, rest, onUpdate }: { project: Project; rest: string[]; onUpdate?: (source?: string) => void },
+) {
   const { name, services } = project;
   const [isBusy, setBusy] = useState(false);
   const [isRemoving, setRemoving] = useState(false);
@@ -95,6 +100,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   }
   // While other services run, a completed one is no reason to offer a Start button.
   const relevantServices = services.some(canStop) ? services.filter(({ phase }) => phase !== "Completed") : services;
+  const sources = storedSources(project);
   const actions = (
     <>
       {mayControl &&
@@ -108,7 +114,13 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
             {label(action)}
           </Button>
         ))}
-      {onUpdate && <Button icon={upload} onClick={() => onUpdate()}>Update</Button>}
+      {onUpdate && sources.length < 2 && <Button icon={upload} onClick={() => onUpdate(sources[0]?.id)}>Update</Button>}
+      {onUpdate && sources.length >= 2 &&
+        sources.map(({ id, files = [] }) => (
+          <Button key={id} icon={upload} title={files.join(", ")} onClick={() => onUpdate(id)}>
+            Update {files[0]?.split("/").at(-1)}
+          </Button>
+        ))}
       {can("delete", "Pod") && <Button icon={trash} onClick={() => setRemoving(true)}>Remove</Button>}
     </>
   );
@@ -137,6 +149,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   );
   return (
     <PageFrame title={title} beside={<State project={project} />} actions={actions} fills>
+      {project.resource && <RunNotice name={name} resource={project.resource} />}
       <nav className="tabs" aria-label="Views">
         {tabs.map((each) => (
           <a key={each} href={href("compose", name, each)} aria-current={each === tab ? "page" : undefined}>
@@ -151,6 +164,21 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
       </Suspense>
       {isRemoving && <RemoveDialog project={project} onClose={() => setRemoving(false)} />}
     </PageFrame>
+  );
+}
+
+/** Tells of a deployment or removal that is in progress, or that has not been completed. */
+function RunNotice({ name, resource }: { name: string; resource: Resource }) {
+  const { phase, message, runs = [] } = statusOf<"projects">(resource);
+  const active = runs.filter(({ state, action }) => state === "running" && ["up", "create", "down"].includes(action)).at(-1);
+  if (!active) {
+    return phase === "Failed" || phase === "Stopped" ? <Notice tone={phase === "Failed" ? "bad" : "warn"}>{message}</Notice> : null;
+  }
+  const cancel = () => client.request("DELETE", routeOfRun(name, active.id)).catch(report);
+  return (
+    <Notice tone="busy">
+      {message}. {can("control", "Project") && <Button look="quiet" onClick={cancel}>Cancel {active.action}</Button>}
+    </Notice>
   );
 }
 
@@ -185,11 +213,12 @@ function RemoveDialog({ project: { name, others }, onClose }: { project: Project
   const volumeNames = others.filter(({ kind }) => kind === "Volume").map(({ metadata }) => metadata.name);
   async function remove() {
     const page = location.hash;
-    const plan = await runComposeCommand({ action: "down", name, volumes }, showProgress).finally(() =>
+    const messages = await runComposeCommand({ action: "down", name, volumes }, showProgress).finally(() =>
       showProgress(undefined)
     );
     toast(`Removed ${name}`);
-    if (plan.findings.length > 0) toast(plan.findings.map(({ message }) => message).join("; "), "warn");
+    const kept = messages.filter((message) => message.includes(" is kept: "));
+    if (kept.length > 0) toast(kept.join("; "), "warn");
     if (location.hash === page) go("compose");
   }
   return (
@@ -202,7 +231,7 @@ function RemoveDialog({ project: { name, others }, onClose }: { project: Project
       onClose={onClose}
     >
       <p>
-        This deletes its services, networks, secrets and configs.{volumeNames.length > 0 && !volumes &&
+        This deletes its services, networks, secrets, configs and stored files.{volumeNames.length > 0 && !volumes &&
           " Its volumes stay."}
       </p>
       {volumeNames.length > 0 && can("delete", "Volume") && (

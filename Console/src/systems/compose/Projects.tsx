@@ -5,7 +5,7 @@ import { can } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { changes, useLoading } from "@/data/store";
 import { Button, type Column, Command, DropZone, Empty, Loading, PageFrame, Table, useCommand } from "@/ui";
-import { type Project, projects, State, stateOf, textCell } from "./project";
+import { type Project, projects, State, stateOf, storedSources, textCell } from "./project";
 import { ProjectPage } from "./ProjectPage";
 
 const DeployCompose = lazy(() => import("./DeployCompose"));
@@ -25,18 +25,20 @@ const columns: Column<Project>[] = [
 /** `#/compose`, and `#/compose/NAME/…`. */
 export default function Projects({ rest: [name, ...rest] }: { rest: string[] }) {
   useSignal(changes);
-  const [deploying, setDeploying] = useState<{ project?: string; dropped?: File[] }>();
+  const [deploying, setDeploying] = useState<{ project?: string; source?: string; dropped?: File[] }>();
   const mayDeploy = can("apply", "Pod");
-  const deploy = mayDeploy ? (dropped?: File[]) => setDeploying({ project: name, dropped }) : undefined;
   const all = projects();
   const project = all.find((each) => each.name === name);
+  const sources = project ? storedSources(project) : [];
+  const deploy = (dropped?: File[], source = sources.length === 1 ? sources[0].id : undefined) =>
+    setDeploying({ project: name, source, dropped });
   // Outside of the drop zone, which would otherwise take the files that are dropped on the dialog.
   return (
     <>
-      <DropZone className="fill" onFiles={(files) => deploy?.(files)}>
+      <DropZone className="fill" onFiles={(files) => mayDeploy && deploy(files)}>
         {project
-          ? <ProjectPage key={name} project={project} rest={rest} onUpdate={deploy} />
-          : <List all={name ? [] : all} missing={name} onDeploy={deploy} />}
+          ? <ProjectPage key={name} project={project} rest={rest} onUpdate={mayDeploy ? (source) => deploy(undefined, source) : undefined} />
+          : <List all={name ? [] : all} missing={name} onDeploy={mayDeploy ? deploy : undefined} />}
       </DropZone>
       <Suspense>{deploying && <DeployCompose {...deploying} onClose={() => setDeploying(undefined)} />}</Suspense>
     </>
@@ -45,7 +47,7 @@ export default function Projects({ rest: [name, ...rest] }: { rest: string[] }) 
 
 function List({ all, missing, onDeploy }: { all: Project[]; missing?: string; onDeploy?: () => void }) {
   const isLoading = useLoading();
-  useCommand(["get", "pods", "-l", "compose/project"]);
+  useCommand(["get", "projects"]);
   const empty = isLoading
     ? <Loading />
     : (

@@ -1,7 +1,7 @@
 import type { ApplyResult } from "aether";
 import { Changes } from "@/parts/Diff";
 import { Badge, Notice } from "@/ui";
-import { type Finding, locationOf, type Plan } from "./steps";
+import { type Finding, locationOf, type Plan } from "./runs";
 
 /** Shows the errors and warnings of a plan. With `onShow`, the location of each is a button that goes to its line. */
 export function Findings({ findings, onShow }: { findings: Finding[]; onShow?: (finding: Finding) => void }) {

@@ -3,11 +3,12 @@ import { isMap, parseDocument } from "yaml";
 import { base64 } from "@/data/bytes";
 import { readText } from "@/ui";
 
-/** A file of a project. A binary file has `base64` instead of `text`. */
+/** A file of a project. A binary file has `base64` instead of `text`, and one that the daemon does not show is `stored`. */
 export interface ProjectFile {
   path: string;
   text?: string;
   base64?: string;
+  stored?: boolean;
 }
 
 /** The most that can be added at once. It leaves room within the daemon's size limit for a request. */
@@ -58,7 +59,8 @@ export async function withFiles(present: ProjectFile[], added: File[]): Promise<
     const needsComposeFile = lacksComposeFileName && !files[0].text?.trim();
     const isYamlButNoOverride = /(?<!\.override)\.ya?ml$/.test(name);
     if (isComposeFileName(name)) {
-      files[0] = { path: name, text: await readText(file) };
+      // A stored project may name its Compose file.
+      files[0] = { path: isComposeFileName(files[0].path) ? name : files[0].path, text: await readText(file) };
     } else if (needsComposeFile && isYamlButNoOverride && isComposeText(content.text)) {
       files[0] = { path: "compose.yaml", text: await readText(file) };
     } else if (index > 0) {

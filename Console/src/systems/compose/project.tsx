@@ -1,5 +1,5 @@
 // A project consists of the resources that `aether compose` or the console has labelled with its name.
-import type { Resource } from "aether";
+import type { Resource, Specs } from "aether";
 import { messageOf, phaseOf, specOf, statusOf, type Tone, toneOf, toneOfPhase } from "@/data/status";
 import { resourcesOf } from "@/data/store";
 import { type CellSpec, hostPortText } from "@/systems/cells/sections";
@@ -23,6 +23,8 @@ export interface Project {
   services: Service[];
   /** The project's volumes, networks, secrets and configs. */
   others: Resource[];
+  /** The resource with its stored files and its runs. It is missing once the project has been removed. */
+  resource?: Resource;
 }
 
 const labelOf = ({ metadata }: Resource, name: string) => metadata.labels?.[name];
@@ -62,11 +64,12 @@ export function projects(): Project[] {
     processes.set(pod, [...processes.get(pod) ?? [], process]);
   }
   const projectsByName = new Map<string, Project>();
-  for (const resource of ["Pod", "Volume", "Network", "Secret", "Config"].flatMap(resourcesOf)) {
+  for (const resource of ["Project", "Pod", "Volume", "Network", "Secret", "Config"].flatMap(resourcesOf)) {
     const name = labelOf(resource, "compose/project");
     if (!name) continue;
     const project = projectsByName.get(name) ?? { name, services: [], others: [] };
-    if (resource.kind !== "Pod") project.others.push(resource);
+    if (resource.kind === "Project") project.resource = resource;
+    else if (resource.kind !== "Pod") project.others.push(resource);
     else project.services.push(...servicesOf(resource, processes.get(resource.metadata.name) ?? []));
     projectsByName.set(name, project);
   }
@@ -78,7 +81,10 @@ export const canStart = ({ pod, processes }: Service) => pod.spec.stopped === tr
 export const canStop = ({ processes }: Service) => !processes.every(hasStopped);
 
 /** Returns a summary of the project, such as "2 of 3 running", and its tone. Completed services do not count. */
-export function stateOf({ services }: Project): { summary: string; tone?: Tone } {
+export function stateOf({ services, resource }: Project): { summary: string; tone?: Tone } {
+  const phase = resource && statusOf(resource).phase;
+  if (phase === "Deploying" || phase === "Removing") return { summary: phase, tone: "busy" };
+  if (phase === "Failed") return { summary: "Incomplete", tone: "bad" };
   if (services.length === 0) return { summary: "Down" };
   const tones = services.filter(({ phase }) => phase !== "Completed").map(({ tone }) => tone);
   if (tones.length === 0) return { summary: "Completed" };
@@ -88,6 +94,10 @@ export function stateOf({ services }: Project): { summary: string; tone?: Tone }
   const tone = worst === "good" && running < tones.length ? "warn" : worst;
   return { summary: `${running} of ${tones.length} running`, tone };
 }
+
+/** Returns the entries of a project whose files the daemon has. */
+export const storedSources = ({ resource }: Project) =>
+  (resource ? specOf<Specs["projects"]>(resource).sources ?? [] : []).filter(({ digest }) => digest);
 
 /** A badge with the summary of the project's state. */
 export function State({ project }: { project: Project }) {

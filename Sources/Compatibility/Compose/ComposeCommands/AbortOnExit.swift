@@ -3,6 +3,7 @@ import Async
 import Client
 import CommonSchema
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
 import ContainersSchema
 import Model
@@ -38,37 +39,34 @@ struct AbortOnExit: Sendable {
     guard exitCodeService != nil || needsFailure || arguments.flag("abort-on-container-exit") else { return nil }
   }
 
-  /// Starts the services, waits for the first exit that counts, and then stops them all.
-  ///
-  /// - Parameter then: Runs from the end of the startup until the abort.
-  /// - Returns: The exit status of the command.
-  func run(
-    _ steps: [Startup.Step], _ startup: Startup, grace: Int64?, then: @escaping @Sendable () async throws -> Void
-  )
-    async throws -> Int32
-  {
-    let application = startup.application
-    // Exits of earlier runs do not count. They are recognized by their timestamps, since the node's clock may differ
-    // from this host's.
-    let before = try await application.pods().flatMap(\.processes).compactMap { process in
+  /// Returns the time of each process's last exit, by its UID. Those of earlier runs do not count, and are recognized in
+  /// this way because the node's clock may differ from this host's.
+  func lastExits(in application: Application) async throws -> [String: Timestamp] {
+    let exits = try await application.pods().flatMap(\.processes).compactMap { process in
       process.status.lastExit.map { (process.metadata.uid, $0.finishedAt) }
     }
-    let earlierExits = Dictionary(before) { $1 }
+    return Dictionary(exits) { $1 }
+  }
+
+  /// Follows the startup, waits for the first exit that counts, and then stops all services.
+  ///
+  /// - Parameters:
+  ///   - stop: The request that stops the services.
+  ///   - then: Runs from the end of the startup until the abort.
+  /// - Returns: The exit status of the command.
+  func run(
+    _ startup: ProjectRun, of workloads: [Translation.Workload], after earlierExits: [String: Timestamp],
+    stopping stop: V1.ComposeRequest, then: @escaping @Sendable () async throws -> Void
+  ) async throws -> Int32 {
+    let application = startup.application
     let state = Monitor(StartupState())
-    let trackedSteps = steps.map { step in
-      var trackedStep = step
-      trackedStep.start = { restarts in
-        let hasChanged = try await step.start(restarts)
-        state.update { _ = $0.pods.insert(step.pod) }
-        return hasChanged
-      }
-      return trackedStep
-    }
-    let awaitedServices = steps.flatMap(\.dependencies).filter { $0.condition == .completed }.map(\.service)
+    let awaitedServices = workloads.flatMap(\.dependencies).filter { $0.condition == .completed }.map(\.service)
     let first: Exit? = try await race {
-      var runningStartup = startup
-      try await runningStartup.run(trackedSteps, goal: .started)
-      state.update { $0.isStarted = true }
+      try await startup.follow { pod in state.update { _ = $0.pods.insert(pod) } }
+      state.update { state in
+        state.pods.formUnion(workloads.map(\.name))
+        state.isStarted = true
+      }
       try await then()
       try await untilCancelled()
       return nil
@@ -82,7 +80,7 @@ struct AbortOnExit: Sendable {
     }
     if let first {
       Progress.print("service \(first.service) exited with status \(first.status); stopping all services")
-      try await stop(steps, grace: grace, in: application)
+      try await application.perform(stop)
     }
     guard let exitCodeService, exitCodeService != first?.service else { return first?.status ?? 0 }
     let statuses = try await application.pods().flatMap { $0.processes(of: [exitCodeService]) }.compactMap {
@@ -130,15 +128,5 @@ struct AbortOnExit: Sendable {
       if haveAllEnded { return nil }
       try await monitor.wait { $0 != state }
     }
-  }
-
-  /// Stops the pods of the steps, after waiting up to 30 seconds for them to settle.
-  private func stop(_ steps: [Startup.Step], grace: Int64?, in application: Application) async throws {
-    let names = Set(steps.map(\.pod))
-    func pods() async throws -> [Pod] { try await application.pods().filter { names.contains($0.name) } }
-    // A pod that has just been applied has no processes to stop yet. If it never gets any, the others are still
-    // stopped.
-    try? await Waiting.poll(.now + .seconds(30)) { (try await pods().allSatisfy(\.isSettled), "") }
-    try await application.stop(pods(), grace: grace)
   }
 }

@@ -33,22 +33,32 @@ extension Application {
     while true {
       do {
         let found = try await pods()
-        if outageDeadline.update({ $0.take() }) != nil { Progress.print("the daemon answers again") }
+        noteAnswer()
         return found
       } catch {
-        try Task.checkCancellation()
-        let apiError = error as? APIError
-        if apiError?.code == .unauthenticated || apiError?.code == .forbidden { throw error }
-        let earlierDeadline: ContinuousClock.Instant? = outageDeadline.update { deadline in
-          defer { deadline = deadline ?? .now + Self.outageMax }
-          return deadline
-        }
-        if let earlierDeadline, earlierDeadline < .now { throw error }
-        if earlierDeadline == nil {
-          Progress.warn("\(apiError?.message ?? "\(error)"); retrying for \(Self.outageMax.components.seconds) seconds")
-        }
+        try tolerateOutage(error)
       }
       try await Task.sleep(for: .seconds(1))
+    }
+  }
+
+  /// Ends an outage, if there was one.
+  func noteAnswer() {
+    if outageDeadline.update({ $0.take() }) != nil { Progress.print("the daemon answers again") }
+  }
+
+  /// Returns if a failed request should be sent again, and warns at the start of an outage.
+  func tolerateOutage(_ error: any Error) throws {
+    try Task.checkCancellation()
+    let apiError = error as? APIError
+    if apiError?.code == .unauthenticated || apiError?.code == .forbidden { throw error }
+    let earlierDeadline: ContinuousClock.Instant? = outageDeadline.update { deadline in
+      defer { deadline = deadline ?? .now + Self.outageMax }
+      return deadline
+    }
+    if let earlierDeadline, earlierDeadline < .now { throw error }
+    if earlierDeadline == nil {
+      Progress.warn("\(apiError?.message ?? "\(error)"); retrying for \(Self.outageMax.components.seconds) seconds")
     }
   }
 }

@@ -30,70 +30,8 @@ struct Application: ProjectAPI {
     try await client.call(method, path, body: body)
   }
 
-  /// Deletes resources at the same time, and waits until they are gone.
-  func delete(_ resources: [V1.Resource]) async throws {
-    func present(_ resource: V1.Resource) async throws -> V1.Resource? { try await get(resource.kind, resource.name) }
-    for resource in resources where try await present(resource) != nil {
-      do {
-        _ = try await client.call("DELETE", Self.path(resource.kind, resource.name))
-      } catch let error as APIError where error.code == .notFound {
-        // It was being deleted already, such as by an approved initiative.
-      }
-    }
-    for resource in resources {
-      try await Waiting.poll(.now + resource.controlTime) {
-        let current = try await present(resource)
-        return (
-          current?.metadata.uid != resource.metadata.uid,
-          "\(resource.identity) is still there: \(current?.message ?? "")"
-        )
-      }
-      Progress.print("\(resource.identity) deleted")
-    }
-  }
-
-  /// Starts, stops or restarts processes in place, so that their files and logs stay, and waits until that is done.
-  ///
-  /// - Parameter grace: The seconds until SIGKILL. It overrides the service's own grace period.
-  func control(_ action: String, _ processes: [Fetched<V1.Process>], of pod: Pod, grace: Int64? = nil) async throws {
-    if action == "restart", grace != nil {
-      try await control("stop", processes.filter { !$0.isAtRest }, of: pod, grace: grace)
-      return try await control("start", processes, of: pod)
-    }
-    let body = JSON.object(["action": .string(action)]).with(["graceSeconds": action == "stop" ? grace?.json : .none])
-    for process in processes {
-      _ = try await client.call("POST", Self.path(V1.Process.kind, process.name) + "/control", body: body)
-    }
-    for process in processes {
-      try await Waiting.poll(pod.deadline + Duration.seconds(grace ?? 0)) {
-        guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
-        let hasRun = ProcessRunMark(now) != ProcessRunMark(process.untyped)
-        let isDone = action == "stop" ? now.phase == "Stopped" : hasRun && now.phase != "Stopped"
-        return (
-          now.isObserved && isDone, "process \(process.name) is \(now.phase): \(now.message)"
-        )
-      }
-    }
-  }
-
-  /// Stops services in reverse dependency order.
-  ///
-  /// - Parameter services: The services to stop. An empty list means all services of the pods.
-  func stop(_ pods: [Pod], services: [String] = [], grace: Int64?) async throws {
-    for wave in pods.waves {
-      try await withThrowingDiscardingTaskGroup { group in
-        for pod in wave {
-          group.addTask {
-            for service in pod.services.reversed() where services.isEmpty || services.contains(service) {
-              let active = pod.active(of: service)
-              try await control("stop", active, of: pod, grace: grace)
-              if !active.isEmpty { Progress.print("service \(service) stopped") }
-            }
-          }
-        }
-      }
-    }
-  }
+  func report(_ message: String) { Progress.print(message) }
+  func warn(_ message: String) { Progress.warn(message) }
 
   /// Returns the processes of a service in the order of their replicas, or only the one that `--index` names. Throws if
   /// there is none.

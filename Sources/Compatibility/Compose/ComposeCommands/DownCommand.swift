@@ -3,6 +3,7 @@ import Client
 import CommonSchema
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -30,40 +31,19 @@ enum DownCommand {
   /// Volumes and images are deleted only if the options ask for that.
   static func run(_ scope: Scope, _ arguments: ParsedArguments, removesOrphans: Bool, grace: Int64?) async throws {
     let application = scope.application
-    let file = scope.file
-    let named = scope.named
-    var pods = try await scope.pods()
-    if !named.isEmpty, let host = pods.compactMap(\.services.first).first(where: { !named.contains($0) }) {
-      throw APIError(
-        .failedPrecondition, "service \(host) is in the same pod and would be deleted; name it too, or use stop")
-    }
-    if let file, named.isEmpty, !removesOrphans {
-      for pod in pods where !file.declares(pod) {
-        Progress.print("pod \(pod.name) is kept: the file does not have it; --remove-orphans deletes it")
+    var request = try await scope.request(.down, grace: grace)
+    request.removeOrphans = removesOrphans
+    request.volumes = arguments.flag("volumes")
+    let pods = try await scope.pods()
+    if let file = scope.file {
+      request.fileVolumes = try await application.list(V1.Volume.kind).map(\.name).filter(file.declares(volume:))
+      // The pods of another application are no orphans, even if its directory has the same name.
+      if removesOrphans, pods.contains(where: { file.otherDirectory(of: $0.resource.untyped) != nil }) {
+        request.removeOrphans = false
+        request.fileServices += pods.filter { file.otherDirectory(of: $0.resource.untyped) == nil }.flatMap(\.services)
       }
-      pods.removeAll { !file.declares($0) }
     }
-    if named.isEmpty, file == nil || removesOrphans {
-      try await application.delete(OneOffContainer.cells(of: application))
-    }
-    if let grace { try await application.stop(pods, grace: grace) }
-    var usedByPods: Set<String> = []
-    for pod in pods where !named.isEmpty { usedByPods.formUnion(try await application.resources(usedBy: pod)) }
-    for wave in pods.waves { try await application.delete(wave.map(\.resource.untyped)) }
-    var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
-    // If services are named, only the resources that they used are deleted.
-    if !named.isEmpty { declared.removeAll { !usedByPods.contains($0.identity) } }
-    if let file {
-      let foreign = declared.filter { $0.kind == V1.Volume.kind && !file.declares(volume: $0.name) }
-      for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
-      declared.removeAll(where: foreign.contains)
-    }
-    let users = try await application.users(of: declared, besides: pods.map(\.resource.untyped))
-    for resource in declared where named.isEmpty {
-      if let user = users[resource.identity] { Progress.print("\(resource.identity) is kept: \(user) uses it") }
-    }
-    try await application.delete(declared.filter { users[$0.identity] == nil })
-    if pods.isEmpty, declared.isEmpty { Progress.print("the project \(application.name) has nothing to delete") }
+    try await application.perform(request)
     if let which = arguments.value("rmi") {
       try await delete(images: images(of: scope, pods, onlyLocal: which == "local"), application.client)
     }

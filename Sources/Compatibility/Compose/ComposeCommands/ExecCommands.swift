@@ -79,31 +79,25 @@ enum ExecCommands {
   ) { arguments in
     let service = arguments.operand("SERVICE") ?? ""
     let run = try OneOffContainer(service, arguments)
-    let preparation = try await Preparation(try await run.project(), arguments)
-    let (application, workloads) = (preparation.application, preparation.translation.workloads)
-    guard let workload = workloads.first(where: { $0.services.contains { $0.name == service } }) else { return 1 }
-    guard workload.services[0].name == service else {
-      throw APIError(.invalid, "\(service) has the network of \(workload.services[0].name); use up, then exec")
+    let workspace = try LocalWorkspace(arguments)
+    let preparation = try await Preparation(try await run.project(in: workspace), arguments)
+    let application = preparation.application
+    let members = preparation.translation.workloads.map { $0.services.map(\.name) }.first { $0.contains(service) }
+    if let host = members?.first, host != service {
+      throw APIError(.invalid, "\(service) has the network of \(host); use up, then exec")
     }
+    guard let workload = try await preparation.prepareOneOff().workloads.first(where: { $0.services[0].name == service })
+    else { return 1 }
     let volumes = RunVolumes(of: workload, in: application)
     let name = run.name(beside: workload.name)
     let (cell, process) = try specifications(for: workload, mounts: volumes.mounts, arguments)
-    if arguments.flag("remove-orphans") { try await preparation.treatOrphans(removes: true) }
-    try await preparation.createShared()
     if !workload.values.isEmpty { _ = try await application.apply(workload.values) }
-    if !arguments.flag("no-deps") {
-      // What runs already stays as it is.
-      let running = try await application.pods().filter { $0.processes(of: []).contains(where: \.isRunning) }
-      let steps = workloads.map { other in
-        var step = PodUpdate(other, preparation).step
-        if other.name == workload.name { step.services = [] }
-        if other.name == workload.name || running.contains(where: { $0.name == other.name }) {
-          step.start = { _ in false }
-        }
-        return step
-      }
-      var startup = Startup(application)
-      try await startup.run(steps, goal: .started)
+    if !arguments.flag("no-deps"), !workload.dependencies.isEmpty {
+      var request = workspace.source(services: [service]).request(.up)
+      request.services = [service]
+      request.onlyDependencies = true
+      request.pull = false
+      try await application.submit(request, printsWarnings: false).follow()
     }
     return try await volumes.withVolumes(keepsOnSuccess: arguments.flag("detach")) {
       if arguments.flag("detach") {

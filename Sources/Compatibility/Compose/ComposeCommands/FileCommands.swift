@@ -142,7 +142,7 @@ enum FileCommands {
     let values = try arguments.all("build-arg").map { (text: String) -> String in
       try RunOptions.variable(text, arguments).map { "\($0)=\($1)" } ?? text
     }
-    let project = try Project(arguments, services: arguments.allOperands("SERVICE")) { project in
+    let project = try LocalWorkspace(arguments).project(services: arguments.allOperands("SERVICE")) { project in
       let built = (project.services + project.buildDependencies).filter { !values.isEmpty && $0.value["build"] != nil }
       return Project.override(built.map { ($0.name, ["build": ["args": values.json]]) })
     }

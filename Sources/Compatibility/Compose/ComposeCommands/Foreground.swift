@@ -3,6 +3,7 @@ import Async
 import Client
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import Dispatch
 import Glibc
 import Model
@@ -26,6 +27,7 @@ struct Foreground: Sendable {
     "abort-on-container-exit", "abort-on-container-failure", "exit-code-from", "attach", "attach-dependencies", "watch",
   ]
 
+  private let deployment: Deployment
   private let arguments: ParsedArguments
   private let attachedServices: [String]
   private let grace: Int64?
@@ -33,7 +35,10 @@ struct Foreground: Sendable {
   private let watch: ProjectWatch?
 
   /// Checks the options before anything is changed.
-  init(_ project: Project, _ named: [String], _ arguments: ParsedArguments) throws {
+  init(_ deployment: Deployment, _ arguments: ParsedArguments) throws {
+    self.deployment = deployment
+    let project = deployment.project
+    let named = deployment.named
     try arguments.refuse("abort-on-container-exit", with: "abort-on-container-failure")
     try arguments.refuse("attach", with: "attach-dependencies")
     if !project.findings.errors.isEmpty { try project.findings.check() }
@@ -48,14 +53,26 @@ struct Foreground: Sendable {
     attachedServices = wanted.filter { !arguments.all("no-attach").contains($0) }
     grace = try arguments.graceSeconds()
     abort = AbortOnExit(arguments, watching: named.nonEmpty ?? attachedServices.nonEmpty ?? all)
-    watch = arguments.flag("watch") ? try ProjectWatch(project, named, arguments) : nil
+    watch = arguments.flag("watch") ? try ProjectWatch(deployment, arguments) : nil
   }
 
   /// Starts the services and follows their output. The first SIGINT or SIGTERM stops the services, and a second one
   /// ends this program at once.
   ///
   /// - Returns: The exit status of the command.
-  func run(_ steps: [Startup.Step], _ startup: Startup) async throws -> Int32 {
+  func run() async throws -> Int32 {
+    let preparation = try await Preparation(deployment.project, arguments)
+    let application = preparation.application
+    let isLimitedToNamed = arguments.flag("no-deps") && !deployment.named.isEmpty
+    let workloads = preparation.translation.workloads.filter { workload in
+      !isLimitedToNamed || workload.services.contains { deployment.named.contains($0.name) }
+    }
+    let services = workloads.flatMap { $0.services.map(\.name) }
+    let stop = V1.ComposeRequest(action: .stop, name: application.name, services: services, graceSeconds: grace)
+    let earlierExits = try await abort?.lastExits(in: application) ?? [:]
+    // The logs are read from this moment, which comes after the images and before the first change.
+    var start = Timestamp.now()
+    let run = try await deployment.submit(preparation) { start = .now() }
     let (signals, continuation) = AsyncStream.makeStream(of: Int32.self)
     // A signal that is already ignored stays ignored, as under nohup(1).
     let sources = [SIGINT, SIGTERM].filter { signal($0, SIG_IGN) == nil }.map { number in
@@ -69,33 +86,25 @@ struct Foreground: Sendable {
     }
     defer { for source in sources { source.cancel() } }
     let status = Monitor<Int32>(0)
-    let application = startup.application
-    let services = steps.flatMap(\.services)
-    var logs = ServiceLogs(application, attachedServices.nonEmpty ?? services, arguments, since: .now())
+    var logs = ServiceLogs(application, attachedServices.nonEmpty ?? services, arguments, since: start)
     logs.isSilent = attachedServices.isEmpty
     let receivedSignal: Int32? = try await race {
       for await number in signals { return number }
       return nil
     } against: { [logs] in
       try await logs.follow {
-        let code = try await startServices(steps, startup)
+        let watching: @Sendable () async throws -> Void = { try await watch?.run(in: application) }
+        guard let abort else {
+          try await run.follow()
+          return try await watching()
+        }
+        let code = try await abort.run(run, of: workloads, after: earlierExits, stopping: stop, then: watching)
         status.update { $0 = code }
       }
       return nil
     }
     guard let receivedSignal else { return status.value }
-    try await application.stop(application.pods(), services: services, grace: grace)
+    try await application.perform(stop)
     return 128 + receivedSignal
-  }
-
-  /// Starts the services, and then watches their files or waits for the abort, if the options ask for that.
-  private func startServices(_ steps: [Startup.Step], _ startup: Startup) async throws -> Int32 {
-    let application = startup.application
-    let watching: @Sendable () async throws -> Void = { try await watch?.run(in: application) }
-    if let abort { return try await abort.run(steps, startup, grace: grace, then: watching) }
-    var runningStartup = startup
-    try await runningStartup.run(steps, goal: .started)
-    try await watching()
-    return 0
   }
 }

@@ -64,7 +64,7 @@ enum Inspection {
       let counts = Set(states).sorted().map { state in "\(state)(\(states.count { $0 == state }))" }
       let status = counts.joined(separator: ", ")
       var seen = Set<Substring>()
-      let paths = pods.flatMap { $0.resource.annotation(PodUpdate.filesAnnotation).split(separator: ",") }
+      let paths = pods.flatMap { $0.resource.annotation(Metadata.projectFilesAnnotation).split(separator: ",") }
       let files = paths.filter { seen.insert($0).inserted }.joined(separator: ",").nonEmpty ?? "N/A"
       table.add([name, status, files])
       names += name + "\n"

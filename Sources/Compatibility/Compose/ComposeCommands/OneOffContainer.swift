@@ -12,9 +12,6 @@ import NodeClient
 
 /// The container of one `compose run`.
 struct OneOffContainer {
-  /// The label on the cell of a `run -d`. Its value is the name of the service.
-  private static let label = "compose/run"
-
   private let service: String
   private let arguments: ParsedArguments
 
@@ -29,11 +26,6 @@ struct OneOffContainer {
     }
   }
 
-  /// Returns the cells that `run -d` has left in the project.
-  static func cells(of application: Application) async throws -> [V1.Resource] {
-    try await application.list(V1.Cell.kind).filter { !$0.label(label).isEmpty }
-  }
-
   /// Returns the name from `--name`, or a random name that begins with the name of the service's pod.
   func name(beside pod: String) -> String {
     Names.resource(
@@ -42,7 +34,7 @@ struct OneOffContainer {
 
   /// Loads the project with the options of `run` merged into the service. Named volumes that the file does not declare
   /// are created outside the project.
-  func project() async throws -> Project {
+  func project(in workspace: LocalWorkspace) async throws -> Project {
     let directory = try File.absolute(".")
     // Relative paths are resolved against the working directory, not against the Compose file.
     let mounts = arguments.all("volume").map { (text: String) -> String in
@@ -53,7 +45,7 @@ struct OneOffContainer {
       String($0.prefix { $0 != ":" })
     }
     var undeclaredVolumes: [String] = []
-    let project = try Project(arguments, services: [service]) { project in
+    let project = workspace.project(services: [service]) { project in
       let lists = [
         ("volumes", mounts), ("ports", arguments.publishedPorts), ("cap_add", arguments.all("cap-add")),
         ("cap_drop", arguments.all("cap-drop")),
@@ -79,7 +71,7 @@ struct OneOffContainer {
     in application: Application
   ) async throws {
     let metadata = V1.Manifest.Metadata(
-      name: name, labels: [Names.projectLabel: application.name, Self.label: service])
+      name: name, labels: [Names.projectLabel: application.name, Names.runLabel: service])
     var process = command.with([.stop: container[.stop], .log: container[.log], .stdinOpen: container[.stdinOpen]])
     process.restart.policy = .never
     if arguments.flag("tty") || container.tty { process.tty = true }

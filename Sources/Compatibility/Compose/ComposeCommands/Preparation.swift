@@ -3,21 +3,15 @@ import Client
 import CommonSchema
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
-import ContainersSchema
 import Glibc
-import JSON
 import Model
 import System
 
-/// Does the work that precedes the start of the first service: checks, images, folders, networks and volumes.
-struct Preparation {
-  let project: Project
-  let application: Application
-  private(set) var translation: Translation
-  /// The project's own networks and volumes.
-  private var declared: [V1.Manifest] = []
-
+/// Does the part of a deployment that only the client can do: it creates the missing folders of bind mounts, builds images
+/// from local contexts, and pulls images with the user's own logins. None of that changes a service.
+struct Preparation: Sendable {
   /// Which images are pulled or built.
   enum Fetching {
     /// Pulls and builds as the options and each `pull_policy` say.
@@ -28,31 +22,68 @@ struct Preparation {
     case nothing
   }
 
-  /// Translates and checks the project, creates the missing folders of bind mounts, and pulls or builds the images. It
-  /// changes nothing else, fetches images only if the first checks pass, and removes the new folders if it throws.
-  init(_ project: Project, _ arguments: ParsedArguments, fetching: Fetching = .asked) async throws {
-    self.project = project
-    var surroundings = Surroundings.local
-    translation = Translation(project, surroundings)
+  let application: Application
+  /// The project as this host sees it, without what its images declare.
+  let translation: Translation
+  private let arguments: ParsedArguments
+
+  /// Throws if the project has errors that show without the daemon, and then connects to that.
+  init(_ project: Project, _ arguments: ParsedArguments) async throws {
+    self.arguments = arguments
+    translation = Translation(project, .local)
     if !translation.findings.errors.isEmpty { try translation.findings.check() }
     application = try await Application(project.name, arguments)
-    // The daemon decides by the real path whether a user may mount a folder, so it must exist for the checks.
+  }
+
+  /// Creates the missing folders and runs `work`. If that throws, the new folders are removed.
+  ///
+  /// The daemon decides by the real path whether a user may mount a folder, so it must exist for the checks.
+  func withFolders<Value>(_ work: () async throws -> Value) async throws -> Value {
     var created: [String] = []
-    defer { for path in created.reversed() { rmdir(path) } }
-    try createFolders(noting: &created)
-    _ = try await translation.check(with: application)
-    if !translation.findings.errors.isEmpty { try translation.findings.check() }
-    if fetching != .nothing {
-      try await Images(project, arguments).provide(
-        besides: application.images(of: project), builds: fetching == .building || arguments.flag("build"),
-        pull: arguments.value("pull").flatMap { $0 == "policy" ? nil : $0 })
+    do {
+      try createFolders(noting: &created)
+      return try await work()
+    } catch {
+      for path in created.reversed() { rmdir(path) }
+      throw error
     }
-    surroundings.images = try await application.images(of: project)
-    try await surroundings.load(from: application)
-    translation = Translation(project, surroundings)
-    declared = try await translation.check(with: application).declared
-    try translation.findings.check()
-    created = []
+  }
+
+  /// Pulls and builds the images that the project needs.
+  ///
+  /// - Parameter check: Throws if the daemon would refuse the project. It runs first, unless no image is needed.
+  func provideImages(_ fetching: Fetching, after check: () async throws -> Void) async throws {
+    guard fetching != .nothing else { return }
+    let project = translation.project
+    let present = try await application.images(of: project)
+    let builds = fetching == .building || arguments.flag("build")
+    let policy = arguments.value("pull").flatMap { $0 == "policy" ? nil : $0 }
+    guard !project.neededImages(besides: present, builds: builds, pull: policy).isEmpty else { return }
+    try await check()
+    try await Images(project, arguments).provide(besides: present, builds: builds, pull: policy)
+  }
+
+  /// Prepares a one-off container: provides the images, and creates the project's networks and volumes.
+  ///
+  /// - Returns: The project with what its images declare.
+  func prepareOneOff() async throws -> Translation {
+    var checked = translation
+    let declared = try await withFolders {
+      try await provideImages(.asked) {
+        _ = try await checked.check(with: application)
+        if !checked.findings.errors.isEmpty { try checked.findings.check() }
+      }
+      var surroundings = Surroundings.local
+      surroundings.images = try await application.images(of: translation.project)
+      try await surroundings.load(from: application)
+      checked = Translation(translation.project, surroundings)
+      let declared = try await checked.check(with: application).declared
+      try checked.findings.check()
+      return declared
+    }
+    if arguments.flag("remove-orphans") { try await application.treatOrphans(of: checked, removes: true) }
+    try await application.createShared(declared)
+    return checked
   }
 
   /// Creates the missing host folders of bind mounts if the daemon is local, and appends their paths to `created`.
@@ -66,31 +97,6 @@ struct Preparation {
           throw APIError(.invalid, "\(place): \(error); create the folder")
         }
       }
-    }
-  }
-
-  /// Deletes or reports the services that the file no longer has.
-  func treatOrphans(removes: Bool) async throws {
-    let orphans = try await Orphans(of: translation, application, removes: removes)
-    for notice in orphans.notices { Progress.print(notice) }
-    for resources in orphans.deleted { try await application.delete(resources) }
-    if !removes, !orphans.services.isEmpty {
-      let names = orphans.services.joined(separator: ", ")
-      Progress.warn("the file no longer has \(names); --remove-orphans deletes them")
-    }
-  }
-
-  /// Creates or updates the project's own networks and volumes.
-  func createShared() async throws {
-    guard !declared.isEmpty else { return }
-    let created = try await application.apply(declared).filter { $0.action == "created" }.map(\.resource)
-    for resource in created { Progress.print("\(resource.identity) created") }
-    let hasOutboundNetwork = created.contains { Fetched<V1.Network>($0).map { $0.spec.internal != true } == true }
-    if hasOutboundNetwork {
-      Progress.print(
-        "note: services reach each other and public addresses; this host and private networks are blocked "
-          + "(x-aether opens those)"
-      )
     }
   }
 }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
 import Glibc
 import JSON
@@ -11,47 +12,9 @@ import System
 extension Project {
   /// Loads the project from the Compose files that the options and the environment choose.
   ///
-  /// - Parameters:
-  ///   - services: The services to select, with their dependencies. An empty list means all services.
-  ///   - overrides: Returns YAML documents with the changes that options make. They are merged like one more file.
-  init(_ arguments: ParsedArguments, services: [String] = [], overrides: (Project) throws -> [String] = { _ in [] })
-    throws
-  {
-    var selection = Selection()
-    selection.files = arguments.all("file")
-    selection.envFiles = arguments.all("env-file")
-    selection.name = arguments.projectName
-    selection.directory = arguments.value("project-directory")
-    selection.profiles = arguments.all("profile")
-    selection.services = services
-    var environment: [String: String] = [:]
-    var entry = environ
-    while let text = entry.pointee.map({ String(cString: $0) }) {
-      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      if parts.count == 2 { environment[String(parts[0])] = String(parts[1]) }
-      entry += 1
-    }
-    // A file may be read twice, which a pipe does not allow.
-    var files: [String: [UInt8]] = [:]
-    let workspace = Workspace(directory: Paths.resolved(try File.absolute(".")), environment: environment) {
-      path throws(APIError) in
-      // A Python environment is often called .env.
-      if path.hasSuffix("/.env"), Files.isDirectory(path) { return nil }
-      if files[path] == nil { files[path] = try File.read(path, mustExist: false) }
-      return files[path]
-    }
-    self.init(selection, in: workspace)
-    guard findings.errors.isEmpty, case let documents = try overrides(self), !documents.isEmpty else { return }
-    let path = Paths.resolved("command line", in: workspace.directory)
-    files[path] = Array(documents.joined(separator: "\n---\n").replacing("$", with: "$$").utf8)
-    selection.lastFile = path
-    self = Project(selection, in: workspace)
-  }
-
-  /// Returns a Compose document that adds fields to services, or no document if `fields` is empty.
-  static func override(_ fields: [(service: String, JSON)]) -> [String] {
-    guard !fields.isEmpty else { return [] }
-    return [JSON.object(["services": .object(JSONObject(fields.map { ($0.service, $0.1) }))]).text()]
+  /// - Parameter services: The services to select, with their dependencies. An empty list means all services.
+  init(_ arguments: ParsedArguments, services: [String] = []) throws {
+    self = try LocalWorkspace(arguments).project(services: services)
   }
 
   /// Returns the project's name. It tolerates other errors in the file, so that commands on running services still
@@ -79,7 +42,7 @@ extension ParsedArguments {
     text.contains(":") || text.contains("/") || text.allSatisfy { $0.isNumber || $0 == "-" }
   }
 
-  fileprivate var projectName: String? { value("project-name") ?? all("publish").last { !Self.isPort($0) } }
+  var projectName: String? { value("project-name") ?? all("publish").last { !Self.isPort($0) } }
   var publishedPorts: [String] { all("publish").filter(Self.isPort) }
 
   /// Parses an option as a number of seconds. Returns `nil` if the option has no value.
@@ -106,8 +69,23 @@ extension Findings {
   ///
   /// - Throws: ``APIError`` `invalid` with all errors.
   func check() throws(APIError) {
-    for warning in Self.lines(warnings) { Progress.warn(warning) }
-    let lines = Self.lines(errors)
+    try Self.check(errors: Self.lines(errors), warnings: Self.lines(warnings))
+  }
+
+  /// Prints the warnings that the daemon has found, and throws if it has found errors.
+  static func check(_ findings: [V1.ComposeFinding]) throws(APIError) {
+    func lines(_ severity: String) -> [String] {
+      findings.filter { $0.severity == severity }.map { finding in
+        let line = finding.line.map { ":\($0)" } ?? ""
+        let place = finding.file.map { [$0 + line, finding.field].compactMap(\.self) } ?? []
+        return Readable.whole((place + [finding.message]).joined(separator: ": "))
+      }
+    }
+    try check(errors: lines("error"), warnings: lines("warning"))
+  }
+
+  private static func check(errors lines: [String], warnings: [String]) throws(APIError) {
+    for warning in warnings { Progress.warn(warning) }
     guard !lines.isEmpty else { return }
     throw APIError(.invalid, lines.count == 1 ? lines[0] : "\(lines.count) problems:\n" + lines.joined(separator: "\n"))
   }
@@ -131,6 +109,7 @@ extension Surroundings {
       // What this user may not look at may well be there for the daemon.
       guard stat(path, &status) == 0 else { return errno == ENOENT ? .missing : .file }
       if status.st_mode & S_IFMT == S_IFDIR { return .directory }
+      if status.st_size > valueBytesMax { return .largeFile }
       let isExecutable = status.st_mode & 0o100 != 0
       return isExecutable ? .program : .file
     }

@@ -27,7 +27,8 @@ enum RemoveCommand {
       guard !scope.named.isEmpty else { return 0 }
     }
     let application = scope.application
-    if arguments.flag("stop") { try await application.stop(scope.pods(), services: scope.named, grace: nil) }
+    _ = try await scope.ownPods()
+    if arguments.flag("stop") { try await application.perform(scope.request(.stop)) }
     let chosen = try await stoppedPods(in: scope)
     guard !chosen.isEmpty else {
       Progress.print("No stopped containers")
@@ -44,7 +45,7 @@ enum RemoveCommand {
     let names = pods.flatMap { pod in
       pod.services.flatMap { application.anonymousVolumes(of: $0, in: pod.resource.spec) }
     }
-    try await application.delete(AnonymousVolumes.unused(names, besides: [], in: application))
+    try await application.delete(application.unusedVolumes(names, besides: []))
     return 0
   }
 

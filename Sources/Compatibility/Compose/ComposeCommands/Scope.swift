@@ -1,6 +1,9 @@
 import Arguments
+import Client
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
+import Model
 
 /// The services of an existing project that a command applies to.
 struct Scope {
@@ -50,8 +53,24 @@ struct Scope {
   }
 
   /// Returns ``pods()`` without the pods of other Compose files, unless their services are named.
+  ///
+  /// - Throws: If the pods came from another directory that only has the same name.
   func ownPods() async throws -> [Pod] {
-    try await pods().filter { !named.isEmpty || file?.declares($0) != false }
+    let own = try await pods().filter { !named.isEmpty || file?.declares($0) != false }
+    if let directory = own.lazy.compactMap({ file?.otherDirectory(of: $0.resource.untyped) }).first {
+      let name = application.name
+      throw APIError(
+        .failedPrecondition, "the project \(name) runs from \(Readable.whole(directory)); if you mean that one, add -p \(name)")
+    }
+    return own
+  }
+
+  /// Returns a request that applies an action to the services in the scope.
+  func request(_ action: V1.ComposeRequest.Action, grace: Int64? = nil) async throws -> V1.ComposeRequest {
+    _ = try await ownPods()
+    return V1.ComposeRequest(
+      action: action, name: application.name, services: named, graceSeconds: grace,
+      fileServices: file == nil ? nil : declaredServices)
   }
 }
 

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposePlanning
+import ComposeSchema
 import ContainersSchema
 import JSON
 import Linux
@@ -15,7 +16,7 @@ enum ServiceCommands {
   ) { arguments in
     let grace = try arguments.graceSeconds()
     let scope = try await Scope(arguments)
-    try await scope.application.stop(scope.ownPods(), services: scope.named, grace: grace)
+    try await scope.application.perform(scope.request(.stop, grace: grace))
     return 0
   }
 
@@ -36,7 +37,9 @@ enum ServiceCommands {
     let active = pods.flatMap { $0.processes(of: scope.named) }.filter { !$0.isAtRest }
     if active.isEmpty { Progress.print("no container to kill") }
     if signal == "SIGKILL" {
-      try await scope.application.stop(pods, services: scope.named, grace: 0)
+      var request = try await scope.request(.stop, grace: 0)
+      if arguments.flag("remove-orphans"), scope.named.isEmpty { request = request.without(.fileServices) }
+      try await scope.application.perform(request)
       return 0
     }
     for process in active where process.isRunning || process.status.pid != nil {
@@ -49,41 +52,25 @@ enum ServiceCommands {
   }
 
   static let start = makeStartCommand(
-    "start", "Start stopped or exited services",
+    .start, "Start stopped or exited services",
     [.flag("wait", nil, "Wait until the services are healthy; fail if one is not"), ComposeCommands.waitTimeout])
   static let restart = makeStartCommand(
-    "restart", "Restart services; use up to apply changes to the Compose file",
+    .restart, "Restart services; use up to apply changes to the Compose file",
     [ComposeCommands.timeout, .flag("no-deps", nil, "Do not restart the services that depend on the named ones")])
 
   /// Returns the command for `action`, which is `start` or `restart`. It acts on the services in dependency order.
-  private static func makeStartCommand(_ action: String, _ summary: String, _ options: [Option]) -> Command {
-    Command(action, summary, options: options, operands: [ComposeCommands.services]) { arguments in
+  private static func makeStartCommand(_ action: V1.ComposeRequest.Action, _ summary: String, _ options: [Option])
+    -> Command
+  {
+    Command(action.rawValue, summary, options: options, operands: [ComposeCommands.services]) { arguments in
       let grace = try arguments.graceSeconds()
       let timeout = try arguments.seconds("wait-timeout")
       let scope = try await Scope(arguments)
-      let application = scope.application
-      let named = scope.named
-      let given = Set(try await (named.isEmpty ? scope.ownPods() : application.pods(of: named)).map(\.name))
-      guard !given.isEmpty else {
-        throw APIError(.notFound, "the project \(application.name) has no services; start it with aether compose up")
-      }
-      let all = try await application.pods()
-      let chosen = arguments.flag("no-deps") ? given : all.reached(from: given, byRestart: action == "restart")
-      let steps = all.map { pod in
-        let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
-        return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
-          if pod.resource.spec.stopped == true {
-            _ = try await application.client.call(
-              "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
-            return true
-          }
-          let processes = pod.processes(of: services, toRestart: action == "restart")
-          try await application.control(action, processes, of: pod, grace: grace)
-          return !processes.isEmpty
-        }
-      }
-      var startup = Startup(application, timeout: timeout)
-      try await startup.run(steps.only { chosen.contains($0.pod) }, goal: arguments.flag("wait") ? .healthy : .started)
+      var request = try await scope.request(action, grace: grace)
+      request.timeoutSeconds = timeout
+      request.noDependencies = arguments.flag("no-deps")
+      request.wait = arguments.flag("wait")
+      try await scope.application.perform(request)
       return 0
     }
   }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
 import JSON
 import Model
@@ -24,6 +25,7 @@ enum UpCommand {
       .flag("force-recreate", nil, "Recreate the containers even if nothing has changed"),
       .flag("no-recreate", nil, "Keep existing containers even if they have changed"),
       .value("scale", nil, "SERVICE=COUNT", "Number of replicas, until the next up", isRepeatable: true), removeOrphans,
+      .flag("moved", nil, "The project has moved here from another directory of the same name"),
       .flag("yes", "y", "Accepted for compatibility; nothing is asked"),
     ]
 
@@ -38,27 +40,22 @@ enum UpCommand {
 
   static let command = Command(
     "up", "Create or update the services, and start them in dependency order",
-    discussion: "Without -d or --wait, it follows their logs until they exit. Ctrl-C stops them.",
+    discussion: "Without -d or --wait, it follows their logs until they exit, and Ctrl-C stops them. With those options, the daemon goes on deploying after Ctrl-C.",
     options: startOptions + creationOptions + Foreground.options, operands: [ComposeCommands.services]
   ) { arguments in
     for option in Foreground.foregroundOnlyOptions { try arguments.refuse(option, with: "detach", "wait", "no-start") }
     try arguments.refuse("no-start", with: "wait")
-    let named = arguments.allOperands("SERVICE")
-    let project = try project(arguments, named, scales: arguments.all("scale"))
-    if arguments.flag("no-start") { return try await create(project, named, arguments) }
-    if arguments.flag("detach") || arguments.flag("wait") { return try await start(project, named, arguments) }
-    let timeout = try arguments.seconds("wait-timeout")
-    let foreground = try Foreground(project, named, arguments)
-    let (application, steps) = try await prepareSteps(project, named, arguments, fetching: .asked)
-    return try await foreground.run(steps, Startup(application, timeout: timeout))
+    let action: V1.ComposeRequest.Action = arguments.flag("no-start") ? .create : .up
+    let deployment = try Deployment(action, arguments.allOperands("SERVICE"), scales: arguments.all("scale"), arguments)
+    if ["detach", "wait", "no-start"].contains(where: arguments.flag) { return try await deployment.perform() }
+    return try await Foreground(deployment, arguments).run()
   }
 
   static let create = Command(
     "create", "Create or update the services without starting them", options: creationOptions,
     operands: [ComposeCommands.services]
   ) { arguments in
-    let named = arguments.allOperands("SERVICE")
-    return try await create(try project(arguments, named, scales: arguments.all("scale")), named, arguments)
+    try await Deployment(.create, arguments.allOperands("SERVICE"), scales: arguments.all("scale"), arguments).perform()
   }
 
   static let scale = Command(
@@ -67,83 +64,6 @@ enum UpCommand {
   ) { arguments in
     let scales = arguments.allOperands("SERVICE=COUNT")
     let named = scales.map { String($0.prefix { $0 != "=" }) }
-    return try await start(try project(arguments, named, scales: scales), named, arguments)
-  }
-
-  /// Loads the project, with the numbers of replicas overridden by `scales`, each of the form `SERVICE=COUNT`.
-  private static func project(_ arguments: ParsedArguments, _ named: [String], scales: [String]) throws -> Project {
-    try Project(arguments, services: named) { project in
-      Project.override(
-        try scales.map { (text: String) -> (service: String, JSON) in
-          let service = String(text.prefix { $0 != "=" })
-          guard let count = UInt16(text.dropFirst(service.count + 1)) else {
-            throw UsageError("the scale is \"\(text)\"; accepted: SERVICE=COUNT, such as web=3", path: arguments.path)
-          }
-          guard project.service(service) != nil else {
-            throw APIError(.invalid, "there is no service \(service) to scale")
-          }
-          return (service, ["deploy": ["replicas": .integer(Int64(count))]])
-        })
-    }
-  }
-
-  private static func create(_ project: Project, _ named: [String], _ arguments: ParsedArguments) async throws -> Int32
-  {
-    for update in try await prepare(project, named, arguments, fetching: .asked).updates { try await update.create() }
-    return 0
-  }
-
-  /// Creates or updates the services and starts them in the background, as `up -d` does.
-  @discardableResult
-  static func start(
-    _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching = .asked
-  ) async throws -> Int32 {
-    let timeout = try arguments.seconds("wait-timeout")
-    let (application, steps) = try await prepareSteps(project, named, arguments, fetching: fetching)
-    var startup = Startup(application, timeout: timeout)
-    try await startup.run(steps, goal: arguments.flag("wait") ? .healthy : .started)
-    return 0
-  }
-
-  /// Calls `prepare`, and returns its updates as the steps of a startup.
-  private static func prepareSteps(
-    _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching
-  ) async throws -> (Application, [Startup.Step]) {
-    let (application, updates) = try await prepare(project, named, arguments, fetching: fetching)
-    return (application, updates.map(\.step).only { _ in true })
-  }
-
-  /// Fetches the images, handles orphans, renews anonymous volumes if asked, and creates the networks and volumes.
-  /// Returns an update for each pod, which the caller runs.
-  private static func prepare(
-    _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching
-  ) async throws -> (application: Application, updates: [PodUpdate]) {
-    try arguments.refuse("no-build", with: "build")
-    try arguments.refuse("no-recreate", with: "force-recreate", "always-recreate-deps", "renew-anon-volumes")
-    let grace = try arguments.graceSeconds()
-    let renews = arguments.flag("renew-anon-volumes")
-    let preparation = try await Preparation(project, arguments, fetching: fetching)
-    func isNamed(_ workload: Translation.Workload) -> Bool {
-      named.isEmpty || workload.services.contains { named.contains($0.name) }
-    }
-    let workloads = preparation.translation.workloads.filter { isNamed($0) || !arguments.flag("no-deps") }
-    try await preparation.treatOrphans(removes: arguments.flag("remove-orphans"))
-    if renews {
-      try await AnonymousVolumes.renew(
-        of: workloads.filter(isNamed), services: named, grace: grace, in: preparation.application)
-    }
-    try await preparation.createShared()
-    if try await preparation.application.pods().isEmpty {
-      Progress.print("note: " + Translation.noteOfDefaults)
-    }
-    let updates = workloads.map { workload in
-      var update = PodUpdate(workload, preparation)
-      update.recreates =
-        isNamed(workload) ? renews || arguments.flag("force-recreate") : arguments.flag("always-recreate-deps")
-      update.keepsExisting = arguments.flag("no-recreate")
-      update.grace = grace
-      return update
-    }
-    return (preparation.application, updates)
+    return try await Deployment(.up, named, scales: scales, arguments).perform()
   }
 }

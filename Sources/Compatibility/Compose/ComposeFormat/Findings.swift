@@ -51,7 +51,7 @@ public struct Findings: Sendable {
     guard isExhausted else { return true }
     let message =
       "the project is too large for the API once its aliases, variables and other files are expanded; "
-      + "use aether compose up"
+      + "aether compose up accepts larger ones than the console"
     errors.append(Finding(place: place ?? Place(file: ""), message: message))
     return false
   }

@@ -10,6 +10,9 @@ public struct Workspace {
   public var read: (String) throws(APIError) -> [UInt8]?
   /// The files were sent to the daemon: no others exist, nothing can mount them, and the work is limited.
   public private(set) var isUpload = false
+  /// The budget for processing the project, roughly in bytes.
+  public var costMax = Int.max
+  public var servicesMax = Int.max
 
   public init(
     directory: String, environment: [String: String], read: @escaping (String) throws(APIError) -> [UInt8]?
@@ -20,7 +23,8 @@ public struct Workspace {
   /// Where uploaded files appear to be. Its name gives no name of a project.
   public static let uploadDirectory = "/_"
   /// Several times what the largest known projects take.
-  static let uploadCostMax = 16 << 20
+  private static let uploadCostMax = 16 << 20
+  private static let uploadServicesMax = 128
 
   /// - Parameter files: by their relative paths.
   public init(uploaded files: [String: [UInt8]], environment: [String: String]) {
@@ -29,6 +33,8 @@ public struct Workspace {
       path.hasPrefix(prefix) ? files[String(path.trimmingPrefix(prefix))] : nil
     }
     isUpload = true
+    costMax = Self.uploadCostMax
+    servicesMax = Self.uploadServicesMax
   }
 
   /// Whether a path of an upload's project is among its files, and not one of the node.
@@ -60,7 +66,7 @@ struct Loader {
 
   init(_ workspace: Workspace) {
     self.workspace = workspace
-    findings = Findings(costMax: workspace.isUpload ? Workspace.uploadCostMax : .max)
+    findings = Findings(costMax: workspace.costMax)
   }
 
   /// - Parameter place: what names the file.

@@ -17,12 +17,13 @@ public struct Project: Sendable {
     public init() {}
   }
 
-  private static let uploadServicesMax = 128
   private static let defaultFiles = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 
   /// Empty if there is neither a file nor a given name.
   public var name = ""
   public var directory = ""
+  /// Whether nothing but the name of its directory has given it its name.
+  public private(set) var isNamedAfterDirectory = false
   /// Those that it was read from.
   public var files: [String] = []
   /// The environment, and the values of env files.
@@ -73,6 +74,7 @@ public struct Project: Sendable {
       (name, variables["COMPOSE_PROJECT_NAME"], loader) = (own, own, before)
       model = loader.model(of: files, at: nil, in: directory, variables)
     }
+    isNamedAfterDirectory = given == nil && (model["name"]?.text ?? "").isEmpty
     if given == nil, let own = model["name"], let text = own.text, !text.isEmpty, Self.normalized(text).isEmpty {
       let advice =
         isUpload || name.isEmpty ? "" : "; if the project already runs under its folder's name, use -p \(name)"
@@ -88,8 +90,14 @@ public struct Project: Sendable {
       loader.findings.error(models.place, "Docker's model runner is not available; remove it")
     }
     findings = loader.findings
-    guard findings.spend(model.cost, at: model.place), !isUpload || checkUpload(model) else { return }
+    guard findings.spend(model.cost, at: model.place) else { return }
+    if isUpload { checkShellVariables() }
     let declared = model["services"]?.members ?? []
+    guard declared.count <= workspace.servicesMax else {
+      let advice = isUpload ? "use aether compose up" : "split the project"
+      findings.error(model["services"]?.place, "has more than \(workspace.servicesMax) services; \(advice)")
+      return
+    }
     let containers = containerNames(of: declared)
     allServices = declared.map { ($0.name, completed($0.value, containers: containers)) }
     if allServices.isEmpty, findings.errors.isEmpty { findings.error(model.place, "has no services") }
@@ -108,16 +116,12 @@ public struct Project: Sendable {
   /// The end of a message that asks for another name of the project.
   public var nameOption: String { isUpload ? "" : " with -p" }
 
-  /// - Returns: whether it can be read further.
-  private mutating func checkUpload(_ model: Value) -> Bool {
+  private mutating func checkShellVariables() {
     // Every shell has these. As empty texts they would turn ${PWD}/data into the node's /data.
     for name in ["HOME", "PWD"] {
       guard let place = findings.unsetVariables[name] else { continue }
       findings.error(place, "the variable \(name) comes from a shell; give it a value, or use aether compose up")
     }
-    guard let all = model["services"], all.members.count > Self.uploadServicesMax else { return true }
-    findings.error(all.place, "has more than \(Self.uploadServicesMax) services; use aether compose up")
-    return false
   }
 
   /// The default file in the directory or the nearest above it, and its override file.

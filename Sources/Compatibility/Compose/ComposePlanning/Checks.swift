@@ -14,13 +14,18 @@ package struct DryRun: Sendable {
   package var shared: [V1.ApplyResults.Result] = []
   /// The results for each pod, by its name: first those of its secrets and configs, then that of the pod itself.
   package var workloads: [String: [V1.ApplyResults.Result]] = [:]
+
+  package init() {}
 }
 
 extension Translation {
   /// Asks the daemon to validate each resource separately, so that the findings list every error and not only the
   /// first.
-  package mutating func check(with api: some ProjectAPI) async throws -> DryRun {
+  ///
+  /// - Parameter hasMoved: Whether the user has said that the project has moved to its present directory.
+  package mutating func check(with api: some ProjectAPI, hasMoved: Bool = false) async throws -> DryRun {
     var run = DryRun()
+    if !hasMoved { try await checkDirectory(with: api) }
     let renameAdvice = "give the project another name" + project.nameOption
     for shared in shared {
       let present = try await api.get(shared.resource.kind, shared.resource.metadata.name)
@@ -55,6 +60,23 @@ extension Translation {
     return run
   }
 
+  /// Refuses to take over the services or volumes of a project that only has a directory of the same name.
+  private mutating func checkDirectory(with api: some ProjectAPI) async throws {
+    guard project.isNamedAfterDirectory else { return }
+    let ownServices = Set(project.allServices.map(\.name))
+    let ownVolumes = Set(shared.filter { $0.resource.kind == V1.Volume.kind && !$0.isExternal }.map(\.resource.metadata.name))
+    for resource in try await api.list(V1.Pod.self) {
+      guard let directory = project.otherDirectory(of: resource.untyped) else { continue }
+      let pod = Pod(resource: resource, processes: [])
+      let volumes = pod.containers.flatMap(\.mounts).compactMap(\.volume)
+      guard !ownServices.isDisjoint(with: pod.services) || !ownVolumes.isDisjoint(with: volumes) else { continue }
+      return findings.error(
+        nil,
+        "the project \(project.name) runs from \(directory); if this is another application, give it its own name with "
+          + "-p or name:, and if the project has moved here, use up --moved")
+    }
+  }
+
   /// Checks the pods against their schema, which needs no daemon.
   package mutating func checkFields() {
     for workload in workloads {
@@ -87,6 +109,16 @@ extension Translation {
       findings.error(place(error.field ?? ""), (error.document?.error ?? error).message)
       return []
     }
+  }
+}
+
+extension Project {
+  /// Returns the directory of a pod that may belong to another application, since only the names of their directories
+  /// make them one project. It returns `nil` for every other pod.
+  package func otherDirectory(of pod: V1.Resource) -> String? {
+    let metadata = Metadata(name: pod.name, owner: "", annotations: pod.metadata.annotations.dictionary)
+    guard isNamedAfterDirectory, let other = metadata.projectDirectory, other != directory else { return nil }
+    return other
   }
 }
 

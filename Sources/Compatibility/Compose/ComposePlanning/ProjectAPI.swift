@@ -15,6 +15,9 @@ package protocol ProjectAPI: Sendable {
   func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON
   /// Returns the response of a route that sends plain text.
   func text(at path: String) async throws -> String
+  /// Tells the user what has been done.
+  func report(_ message: String)
+  func warn(_ message: String)
 }
 
 extension ProjectAPI {
@@ -79,12 +82,15 @@ extension ProjectAPI {
     // The pods are read first: once their status is new, that of their processes is no older.
     let resources = try await list(V1.Pod.self)
     let processes = Dictionary(grouping: try await list(V1.Process.self)) { $0.label("aether/pod") }
-    var remaining = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
+    var remaining = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }[...]
+    let dependencies = Dictionary(remaining.map { ($0.name, $0.dependencies.map(\.pod)) }) { $1 }
+    var remainingNames = Set(dependencies.keys)
     var ordered: [Pod] = []
     while !remaining.isEmpty {
-      let names = Set(remaining.map(\.name))
-      let firstReady = remaining.firstIndex { !$0.dependencies.contains { names.contains($0.pod) } }
-      ordered.append(remaining.remove(at: firstReady ?? 0))
+      let firstReady = remaining.firstIndex { remainingNames.isDisjoint(with: dependencies[$0.name] ?? []) }
+      let next = firstReady.map { remaining.remove(at: $0) } ?? remaining.removeFirst()
+      remainingNames.remove(next.name)
+      ordered.append(next)
     }
     let existingServices = ordered.flatMap(\.services)
     if let unknown = services.first(where: { !existingServices.contains($0) }) {
@@ -94,6 +100,14 @@ extension ProjectAPI {
       throw APIError(.notFound, "the project \(name) has no service \(unknown); \(hint)")
     }
     return ordered.filter { services.isEmpty || $0.services.contains(where: services.contains) }
+  }
+
+  /// Returns one pod with its processes, or `nil` if it does not exist.
+  package func pod(named pod: String) async throws -> Pod? {
+    guard let resource = try await get(V1.Pod.self, pod) else { return nil }
+    let selector = PercentCoding.encode("\(Names.projectLabel)=\(name),aether/pod=\(pod)")
+    let processes = try await list(V1.Process.kind, query: "&selector=" + selector)
+    return Pod(resource: resource, processes: processes.map(Fetched.init(answer:)))
   }
 
   /// Creates or updates resources in the project's apply set, and returns the result for each.

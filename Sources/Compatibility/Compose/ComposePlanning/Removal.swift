@@ -26,7 +26,7 @@ package struct Orphans: Sendable {
       let service = resource.label(Names.serviceLabel)
       return !service.isEmpty && translation.project.service(service) == nil
     }
-    let pods = try await api.list(V1.Pod.kind)
+    let pods = try await api.list(V1.Pod.kind).filter { translation.project.otherDirectory(of: $0) == nil }
     services = pods.filter(isOrphan).map { $0.label(Names.serviceLabel) }
     deleted = [pods.filter { moved.contains($0.label(Names.serviceLabel)) || removes && isOrphan($0) }]
     for kind in [V1.Secret.kind, V1.Config.kind] where removes {
@@ -39,6 +39,29 @@ package struct Orphans: Sendable {
 }
 
 extension ProjectAPI {
+  /// Deletes or reports the services that the file no longer has.
+  package func treatOrphans(of translation: Translation, removes: Bool) async throws {
+    let orphans = try await Orphans(of: translation, self, removes: removes)
+    for notice in orphans.notices { report(notice) }
+    for resources in orphans.deleted { try await delete(resources) }
+    if !removes, !orphans.services.isEmpty {
+      warn("the file no longer has \(orphans.services.joined(separator: ", ")); --remove-orphans deletes them")
+    }
+  }
+
+  /// Returns the project's volumes among `names` that no workload mounts, and warns about the others.
+  ///
+  /// - Parameter pods: Pods whose use of a volume is ignored.
+  package func unusedVolumes(_ names: [String], besides pods: [Pod]) async throws -> [V1.Resource] {
+    guard !names.isEmpty else { return [] }
+    let volumes = try await list(V1.Volume.kind).filter { names.contains($0.name) }
+    let users = try await users(of: volumes, besides: pods.map(\.resource.untyped))
+    return volumes.filter { volume in
+      if let user = users[volume.identity] { warn("\(volume.identity) is kept: \(user) uses it") }
+      return users[volume.identity] == nil
+    }
+  }
+
   /// Returns the resources that `down` deletes after the pods, unless something else uses them.
   package func declared(withVolumes: Bool) async throws -> [V1.Resource] {
     var all: [V1.Resource] = []

@@ -31,7 +31,9 @@ package struct Wait: Sendable {
   }
 
   /// Sets the verdict to failed if the current stage has taken too long, or if the pod cannot start.
-  package mutating func checkForFailure(after waited: Duration, _ api: some ProjectAPI) async throws {
+  ///
+  /// - Parameter cells: Returns the project's cells.
+  package mutating func checkForFailure(after waited: Duration, cells: () async throws -> [V1.Resource]) async throws {
     guard let pod, case .waiting(let state, let isChecked, let process) = verdict else { return }
     let hasTimedOut: Bool
     if isChecked {
@@ -42,7 +44,7 @@ package struct Wait: Sendable {
     if hasTimedOut {
       verdict = .failed(state, process: process)
     } else if process == nil, waited > .milliseconds(500) {
-      let failed = try await api.list(V1.Cell.kind).first {
+      let failed = try await cells().first {
         $0.name.hasPrefix("\(pod.name)/v\(pod.revision)-") && $0.phase == "Failed"
       }
       if let failed { verdict = .failed("cannot be started: \(failed.message)", process: nil) }

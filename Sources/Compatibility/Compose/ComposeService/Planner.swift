@@ -10,9 +10,6 @@ import Model
 
 /// Builds a plan: the requests that a command of `aether compose` would send, in order.
 struct Planner: Sendable {
-  /// The maximum number of resources in a project, since each one costs requests to the API.
-  private static let resourceCountMax = 1024
-
   private var api: CallersAPI
   private var findings = Findings()
   private var orphans: [String] = []
@@ -23,28 +20,21 @@ struct Planner: Sendable {
   init(api: CallersAPI) { self.api = api }
 
   var plan: V1.ComposePlan {
-    let all = Self.described(findings.errors, as: "error") + Self.described(findings.warnings, as: "warning")
-    return V1.ComposePlan(
-      name: api.name, set: api.set, findings: all, unsetVariables: findings.unsetVariables.keys.sorted(),
+    V1.ComposePlan(
+      name: api.name, set: api.set, findings: findings.described, unsetVariables: findings.unsetVariables.keys.sorted(),
       orphans: orphans, pulls: pulls, results: results.map(\.json), steps: steps)
   }
 
-  /// Converts findings to the API's type, sorted by file and line.
-  private static func described(_ all: [Findings.Finding], as severity: String) -> [V1.ComposeFinding] {
-    all.sorted { ($0.place.file, $0.place.line) < ($1.place.file, $1.place.line) }.map { finding in
-      V1.ComposeFinding(
-        severity: severity, message: String(finding.message.prefix(2000)), file: finding.place.file.nonEmpty,
-        line: finding.place.line > 0 ? Int64(finding.place.line) : nil, field: finding.place.field.nonEmpty)
-    }
-  }
-
   /// Plans `up`. If the project has errors, the plan has only findings.
-  mutating func up(_ request: PlanRequest, hasIPv6: Bool) async throws {
-    guard var translation = try await translate(request, hasIPv6: hasIPv6) else { return }
-    let dryRun = try await translation.check(with: api)
-    findings = translation.findings
-    guard findings.errors.isEmpty else { return }
-    let orphaned = try await Orphans(of: translation, api, removes: request.removesOrphans)
+  mutating func up(_ source: ProjectSource, _ options: V1.ComposeRequest) async throws {
+    let checked = try await CheckedProject(source, options, api)
+    let translation = checked.translation
+    let dryRun = checked.dryRun
+    api = checked.api
+    findings = checked.findings
+    pulls = checked.pulls.map(\.name)
+    guard checked.isValid else { return }
+    let orphaned = try await Orphans(of: translation, api, removes: options.removeOrphans == true)
     orphans = orphaned.services
     for notice in orphaned.notices { findings.warn(nil, notice) }
     for resources in orphaned.deleted { addStep("delete", resources) }
@@ -58,7 +48,9 @@ struct Planner: Sendable {
       let workloadResults = dryRun.workloads[workload.name] ?? []
       results += workloadResults.filter { listed.insert($0.resource.identity).inserted }
       addWaitSteps(for: workload.dependencies, before: service)
-      steps.append(V1.ComposeStep(action: "apply", resources: workload.resources, service: service))
+      // The values that a stored source has are not handed out.
+      let resources = options.source == nil ? workload.resources : nil
+      steps.append(V1.ComposeStep(action: "apply", resources: resources, service: service))
       let restarts = workload.dependencies.contains { $0.restarts && changed.contains($0.pod) }
       let change = PodChange(pods[workload.name], results: workloadResults, restarts: restarts)
       switch change {
@@ -70,49 +62,6 @@ struct Planner: Sendable {
       if change.isChange { changed.insert(workload.name) }
     }
     addWaitSteps(untilStarted: translation.workloads.flatMap { $0.services.map(\.name) })
-  }
-
-  /// Loads the project and translates it to resources. Returns `nil` if the findings contain an error.
-  private mutating func translate(_ request: PlanRequest, hasIPv6: Bool) async throws -> Translation? {
-    let project = try await Gateway.compute { request.project }
-    api.name = String(project.name.prefix(Labels.lengthMax))
-    var surroundings = request.surroundings
-    surroundings.hasIPv6 = hasIPv6
-    if project.findings.errors.isEmpty {
-      surroundings.images = try await api.images(of: project)
-      try await surroundings.load(from: api)
-    }
-    var translation = try await Gateway.compute { [surroundings] in Translation(project, surroundings) }
-    if project.findings.errors.isEmpty {
-      planPulls(project.neededImages(besides: surroundings.images), &translation.findings)
-    }
-    for service in project.services where surroundings.images[project.image(of: service)] != nil {
-      guard let build = service.value["build"] else { continue }
-      translation.findings.warn(build.place, "the image on the node is used; aether compose up --build builds it again")
-    }
-    let resourceCount = translation.workloads.reduce(translation.shared.count) { $0 + $1.resources.count }
-    if resourceCount > Self.resourceCountMax {
-      translation.findings.error(
-        nil, "the project has more than \(Self.resourceCountMax) resources; use aether compose up")
-    }
-    findings = translation.findings
-    return findings.errors.isEmpty ? translation : nil
-  }
-
-  /// Adds the images that can be pulled to the plan, and records an error for each of the others.
-  private mutating func planPulls(_ images: [NeededImage], _ findings: inout Findings) {
-    for image in images {
-      let build = image.service.value["build"]?.place
-      if image.pulls {
-        pulls.append(image.name)
-        if let build { findings.warn(build, "\(image.name) is pulled instead; only aether compose up builds images") }
-      } else if let build {
-        findings.error(
-          build, "only aether compose up builds images; run that in the project's directory, or write image: instead")
-      } else {
-        findings.error(image.service.value["image"]?.place, image.unavailableMessage)
-      }
-    }
   }
 
   /// Plans `start` or `restart` for the named services, or for all services if `named` is empty.

@@ -7,6 +7,8 @@ import Model
 public enum Names {
   public static let projectLabel = "compose/project"
   public static let serviceLabel = "compose/service"
+  /// The label on the cell of a `run`. Its value is the name of the service.
+  public static let runLabel = "compose/run"
   /// The digests of a pod's images, by which `up` sees that one was built or pulled again.
   public static let imagesAnnotation = "compose/images"
   /// The services of a pod, in the order of its containers.

@@ -14,7 +14,6 @@ extension Translation {
   /// The only value of the secrets and configs of a project.
   static let valueKey: JSON = "value"
   /// What a secret or config holds; a larger file is mounted where it is.
-  private static let valueBytesMax = 512 << 10
   /// Docker allows half of the memory. Only what is written counts.
   private static let tmpfsBytes: Int64 = 4 << 30
 
@@ -90,7 +89,7 @@ extension Translation {
           "Aether has no Docker socket or Engine API; remove this mount. In place of Traefik's labels, write a Route or a "
             + "static configuration; of Portainer or Dozzle, use the console; of Watchtower, run aether compose pull "
             + "and up; scripts can use Aether's own API")
-      } else if project.isUpload {
+      } else if project.isUpload || surroundings.entry(source) == .unknown {
         checkUpload(mounts: source, at: item.place)
       } else if surroundings.entry(source) == .missing {
         if item.at("bind.create_host_path")?.flag == true {
@@ -167,13 +166,15 @@ extension Translation {
     if declaration["external"]?.flag == true {
       share(title, [:], declaration)
     } else {
-      if let path, surroundings.entry(path) == .directory { return bind(path, target, isReadOnly: true) }
+      if let path, [.directory, .largeFile].contains(surroundings.entry(path)) {
+        return bind(path, target, isReadOnly: true)
+      }
       guard let bytes = project.content(of: declaration, surroundings, &findings) else { return .none }
       guard findings.spend(bytes.count + Findings.valueCost, at: item.place) else { return .none }
-      if let path, bytes.count > Self.valueBytesMax {
+      if let path, bytes.count > Surroundings.valueBytesMax {
         guard project.isUpload else { return bind(path, target, isReadOnly: true) }
         findings.error(
-          declaration["file"]?.place, "has more than \(Self.valueBytesMax) bytes; only aether compose up can mount it")
+          declaration["file"]?.place, "has more than \(Surroundings.valueBytesMax) bytes; only aether compose up can mount it")
         return .none
       }
       values.append(resource(title, name, Self.spec(bytes), for: declaration["name"]?.text ?? "", of: declaration))

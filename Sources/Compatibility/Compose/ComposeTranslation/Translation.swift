@@ -6,7 +6,16 @@ import Model
 
 /// What a translation knows of the node and of the files beside the project.
 public struct Surroundings: Sendable {
-  public enum Entry: Sendable { case missing, directory, file, program }
+  public enum Entry: String, Sendable, CaseIterable {
+    case missing, directory, file, program
+    /// A file of more than ``valueBytesMax`` bytes.
+    case largeFile
+    /// The client that sent the project has not looked at the path.
+    case unknown
+  }
+
+  /// The size above which the file of a secret or config is mounted instead of copied.
+  public static let valueBytesMax = 512 << 10
 
   /// By name, as the API describes them. A missing one counts as one without volumes, health check and user.
   public var images: [String: V1.Image] = [:]

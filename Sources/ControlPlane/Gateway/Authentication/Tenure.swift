@@ -78,7 +78,7 @@ extension Access {
   public func roles(ofUser name: String) -> Set<String>? { users.user(named: name).map { Set($0.roles) } }
 
   /// Whether the daemon knows without a token that a user is an administrator.
-  func isListedAdministrator(_ name: String) -> Bool {
+  public func isListedAdministrator(_ name: String) -> Bool {
     roles(ofUser: name)?.contains(Caller.administrator) ?? accounts.isAdministrator(named: name)
   }
 

@@ -37,6 +37,8 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/workloads": .free, "GET /v1/workloads/{name}": .free, "GET /v1/services": .free, "GET /v1/cluster": .free,
     "GET /v1/connections": .free, "DELETE /v1/connections/{id}": .free,
     "POST /v1/compose/plans": .free, "GET /v1/compose/projects/{project}/services/{service}": .free,
+    "POST /v1/compose/runs": .free, "GET /v1/compose/projects/{project}/sources/{source}": .free,
+    "GET /v1/compose/projects/{project}/runs/{run}": .free, "DELETE /v1/compose/projects/{project}/runs/{run}": .free,
     "GET /v1/trash": .free, "POST /v1/trash/{id}/restore": .free, "DELETE /v1/trash/{id}": .free,
     "GET /v1/live": .free, "POST /mcp": .free, "GET /mcp": .free, "DELETE /mcp": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,

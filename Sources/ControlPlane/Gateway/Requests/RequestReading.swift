@@ -123,9 +123,11 @@ extension HTTPRequest {
   /// Parses the documents of the body: one JSON value, or YAML documents. Large bodies are processed outside of the
   /// event loop, in the owner's turn, so `body` should contain all work that grows with their size.
   ///
-  /// - Parameter roundsIntegers: `false`: an integer that would lose digits is an error.
+  /// - Parameters:
+  ///   - roundsIntegers: `false`: an integer that would lose digits is an error.
+  ///   - bytesMax: The size limit of the body, if it is not the usual one.
   public func withDocuments<Value: Sendable>(
-    roundsIntegers: Bool = true, _ body: @Sendable ([JSON]) async throws -> Value
+    roundsIntegers: Bool = true, bytesMax: Int? = nil, _ body: @Sendable ([JSON]) async throws -> Value
   ) async throws -> Value {
     let isYAML: Bool
     switch mediaType {
@@ -136,7 +138,7 @@ extension HTTPRequest {
         .unsupportedMediaType, "Content-Type is \"\(mediaType.prefix(80))\"", field: "Content-Type",
         accepted: "application/json, application/yaml")
     }
-    let content = try await content()
+    let content = try await content(bytesMax: bytesMax ?? documentBytesMax)
     return try await Share.work(on: content.count) {
       try await body(HTTPRequest.parse(content, isYAML: isYAML, roundsIntegers: roundsIntegers))
     }
@@ -144,11 +146,11 @@ extension HTTPRequest {
 
   var documentBytesMax: Int { path == "/v1/apply" ? Gateway.applyBytesMax : Gateway.bodyBytesMax }
 
-  private func content() async throws -> [UInt8] {
+  private func content(bytesMax: Int) async throws -> [UInt8] {
     var content: [UInt8] = []
     for try await piece in body {
-      guard content.count + piece.count <= documentBytesMax else {
-        throw HTTPFailure(.contentTooLarge, "the content is larger than \(documentBytesMax) bytes")
+      guard content.count + piece.count <= bytesMax else {
+        throw HTTPFailure(.contentTooLarge, "the content is larger than \(bytesMax) bytes")
       }
       try Share.current?.hold(piece.count)
       content += piece
@@ -176,9 +178,9 @@ extension HTTPRequest {
 
   /// Parses a body with exactly one document.
   public func withDocument<Value: Sendable>(
-    roundsIntegers: Bool = true, _ body: @Sendable (JSON) async throws -> Value
+    roundsIntegers: Bool = true, bytesMax: Int? = nil, _ body: @Sendable (JSON) async throws -> Value
   ) async throws -> Value {
-    try await withDocuments(roundsIntegers: roundsIntegers) { documents in
+    try await withDocuments(roundsIntegers: roundsIntegers, bytesMax: bytesMax) { documents in
       guard documents.count == 1, let document = documents.first else {
         throw APIError.invalid("body", "has \(documents.count) documents", accepted: "one document")
       }

@@ -8,19 +8,35 @@ extension V1 {
   public struct ComposeRequest: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(action: String, name: String? = nil, files: [V1.ComposeRequest.File]? = nil, variables: Members<String>? = nil, profiles: [String]? = nil, removeOrphans: Bool? = nil, services: [String]? = nil, volumes: Bool? = nil) {
+    public init(action: V1.ComposeRequest.Action, name: String? = nil, files: [V1.ComposeRequest.File]? = nil, variables: Members<String>? = nil, profiles: [String]? = nil, origin: V1.ComposeOrigin? = nil, source: String? = nil, services: [String]? = nil, noDependencies: Bool? = nil, onlyDependencies: Bool? = nil, removeOrphans: Bool? = nil, moved: Bool? = nil, pull: Bool? = nil, recreate: V1.ComposeRequest.Recreate? = nil, recreateDependencies: Bool? = nil, renewVolumes: Bool? = nil, scale: Members<Int64>? = nil, wait: Bool? = nil, timeoutSeconds: Int64? = nil, graceSeconds: Int64? = nil, fileServices: [String]? = nil, fileVolumes: [String]? = nil, volumes: Bool? = nil) {
       object = [:]
       object.add("action", action)
       object.add("name", name)
       object.add("files", files)
       object.add("variables", variables)
       object.add("profiles", profiles)
-      object.add("removeOrphans", removeOrphans)
+      object.add("origin", origin)
+      object.add("source", source)
       object.add("services", services)
+      object.add("noDependencies", noDependencies)
+      object.add("onlyDependencies", onlyDependencies)
+      object.add("removeOrphans", removeOrphans)
+      object.add("moved", moved)
+      object.add("pull", pull)
+      object.add("recreate", recreate)
+      object.add("recreateDependencies", recreateDependencies)
+      object.add("renewVolumes", renewVolumes)
+      object.add("scale", scale)
+      object.add("wait", wait)
+      object.add("timeoutSeconds", timeoutSeconds)
+      object.add("graceSeconds", graceSeconds)
+      object.add("fileServices", fileServices)
+      object.add("fileVolumes", fileVolumes)
       object.add("volumes", volumes)
     }
-    public enum Field: String, CaseIterable, Sendable { case action, name, files, variables, profiles, removeOrphans, services, volumes }
-    public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
+    public enum Field: String, CaseIterable, Sendable { case action, name, files, variables, profiles, origin, source, services, noDependencies, onlyDependencies, removeOrphans, moved, pull, recreate, recreateDependencies, renewVolumes, scale, wait, timeoutSeconds, graceSeconds, fileServices, fileVolumes, volumes }
+    /// create is like up, but starts nothing. It has no plan.
+    public var action: V1.ComposeRequest.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
     /// The project. With up, it defaults to the name in the file.
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
     /// With up: compose.yaml, and the files that it refers to, such as .env or compose.override.yaml
@@ -29,28 +45,248 @@ extension V1 {
     public var variables: Members<String> { get { object.value("variables", or: nil) } set { object.set("variables", newValue) } }
     /// With up: the active profiles
     public var profiles: [String] { get { object.value("profiles", or: nil) } set { object.set("profiles", newValue) } }
-    /// With up: delete the services that are no longer in the file
-    public var removeOrphans: Bool? { get { object.value("removeOrphans") } set { object.set("removeOrphans", newValue) } }
-    /// With start, stop and restart: only these. Default: all.
+    public var origin: V1.ComposeOrigin? { get { object.value("origin") } set { object.set("origin", newValue) } }
+    /// With up and name: the id of stored files to start from. Their variables and origin are kept.
+    public var source: String? { get { object.value("source") } set { object.set("source", newValue) } }
+    /// Only these. Default: all.
     public var services: [String] { get { object.value("services", or: nil) } set { object.set("services", newValue) } }
+    /// With up, start and restart: leave out the services that the named ones need or restart
+    public var noDependencies: Bool? { get { object.value("noDependencies") } set { object.set("noDependencies", newValue) } }
+    /// With up: start only those dependencies of the named services that are not running
+    public var onlyDependencies: Bool? { get { object.value("onlyDependencies") } set { object.set("onlyDependencies", newValue) } }
+    /// With up and down: delete the services that are no longer in the file
+    public var removeOrphans: Bool? { get { object.value("removeOrphans") } set { object.set("removeOrphans", newValue) } }
+    /// With up: replace services that came from another directory of the same name
+    public var moved: Bool? { get { object.value("moved") } set { object.set("moved", newValue) } }
+    /// With up: pull images as each pull_policy says. With false, the client has provided them.
+    public var pull: Bool { get { object.value("pull", or: true) } set { object.set("pull", newValue) } }
+    /// With up: which of the named services get new containers
+    public var recreate: V1.ComposeRequest.Recreate { get { object.value("recreate", or: "changed") } set { object.set("recreate", newValue) } }
+    /// With up: the dependencies of the named services get new containers
+    public var recreateDependencies: Bool? { get { object.value("recreateDependencies") } set { object.set("recreateDependencies", newValue) } }
+    /// With up: start with empty anonymous volumes, and keep copies of the old ones
+    public var renewVolumes: Bool? { get { object.value("renewVolumes") } set { object.set("renewVolumes", newValue) } }
+    /// With up: numbers of replicas by service
+    public var scale: Members<Int64> { get { object.value("scale", or: nil) } set { object.set("scale", newValue) } }
+    /// With up and start: end when the services are healthy, not when they have started
+    public var wait: Bool? { get { object.value("wait") } set { object.set("wait", newValue) } }
+    /// With up and start: the time that starting may take. A run ends after 24 hours in any case.
+    public var timeoutSeconds: Int64? { get { object.value("timeoutSeconds") } set { object.set("timeoutSeconds", newValue) } }
+    /// The time to stop a container. Default: its stop_grace_period
+    public var graceSeconds: Int64? { get { object.value("graceSeconds") } set { object.set("graceSeconds", newValue) } }
+    /// With start, stop, restart and down: the services of the client's Compose file. Others are left alone unless they are named.
+    public var fileServices: [String] { get { object.value("fileServices", or: nil) } set { object.set("fileServices", newValue) } }
+    /// With down and fileServices: the volumes of that file. Others are kept.
+    public var fileVolumes: [String] { get { object.value("fileVolumes", or: nil) } set { object.set("fileVolumes", newValue) } }
     /// With down: also delete the volumes, with their data
     public var volumes: Bool? { get { object.value("volumes") } set { object.set("volumes", newValue) } }
+    public enum Action: String, StringEnum {
+      case up = "up"
+      case create = "create"
+      case start = "start"
+      case stop = "stop"
+      case restart = "restart"
+      case down = "down"
+    }
     public struct File: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(path: String, text: String? = nil, base64: String? = nil) {
+      public init(path: String, text: String? = nil, base64: String? = nil, stored: Bool? = nil) {
         object = [:]
         object.add("path", path)
         object.add("text", text)
         object.add("base64", base64)
+        object.add("stored", stored)
       }
-      public enum Field: String, CaseIterable, Sendable { case path, text, base64 }
-      /// Relative to the project's directory
+      public enum Field: String, CaseIterable, Sendable { case path, text, base64, stored }
+      /// Relative to the project's directory. With an origin it may be absolute, or - for standard input.
       public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
       public var text: String? { get { object.value("text") } set { object.set("text", newValue) } }
       /// Instead of text, for binary content
       public var base64: String? { get { object.value("base64") } set { object.set("base64", newValue) } }
+      /// Instead of text: the content that the source has under this path
+      public var stored: Bool? { get { object.value("stored") } set { object.set("stored", newValue) } }
     }
+    public enum Recreate: String, StringEnum {
+      case changed = "changed"
+      case always = "always"
+      case never = "never"
+    }
+  }
+  /// With up: where the client has read the files. Relative paths then stand for paths on the node, and may be mounted.
+  public struct ComposeOrigin: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(directory: String, files: [String]? = nil, envFiles: [String]? = nil, projectDirectory: String? = nil, entries: Members<String>? = nil, privateFiles: [String]? = nil) {
+      object = [:]
+      object.add("directory", directory)
+      object.add("files", files)
+      object.add("envFiles", envFiles)
+      object.add("projectDirectory", projectDirectory)
+      object.add("entries", entries)
+      object.add("privateFiles", privateFiles)
+    }
+    public enum Field: String, CaseIterable, Sendable { case directory, files, envFiles, projectDirectory, entries, privateFiles }
+    /// The client's working directory
+    public var directory: String { get { object.value("directory", or: nil) } set { object.set("directory", newValue) } }
+    /// The values of --file
+    public var files: [String] { get { object.value("files", or: nil) } set { object.set("files", newValue) } }
+    /// The values of --env-file
+    public var envFiles: [String] { get { object.value("envFiles", or: nil) } set { object.set("envFiles", newValue) } }
+    /// The value of --project-directory
+    public var projectDirectory: String? { get { object.value("projectDirectory") } set { object.set("projectDirectory", newValue) } }
+    /// What the paths that the services mount are: missing, directory, file, largeFile or program
+    public var entries: Members<String> { get { object.value("entries", or: nil) } set { object.set("entries", newValue) } }
+    /// The files of secrets and configs that not everybody may read
+    public var privateFiles: [String] { get { object.value("privateFiles", or: nil) } set { object.set("privateFiles", newValue) } }
+  }
+  public struct ComposeSubmission: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(name: String, findings: [V1.ComposeFinding], unsetVariables: [String], run: String? = nil) {
+      object = [:]
+      object.add("name", name)
+      object.add("findings", findings)
+      object.add("unsetVariables", unsetVariables)
+      object.add("run", run)
+    }
+    public enum Field: String, CaseIterable, Sendable { case name, findings, unsetVariables, run }
+    /// The project
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    public var findings: [V1.ComposeFinding] { get { object.value("findings", or: nil) } set { object.set("findings", newValue) } }
+    public var unsetVariables: [String] { get { object.value("unsetVariables", or: nil) } set { object.set("unsetVariables", newValue) } }
+    /// The id of the run
+    public var run: String? { get { object.value("run") } set { object.set("run", newValue) } }
+  }
+  public struct ComposeRunEvent: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(message: String? = nil, warning: String? = nil, activity: String? = nil, pod: String? = nil, state: String? = nil, failure: V1.ComposeFailure? = nil) {
+      object = [:]
+      object.add("message", message)
+      object.add("warning", warning)
+      object.add("activity", activity)
+      object.add("pod", pod)
+      object.add("state", state)
+      object.add("failure", failure)
+    }
+    public enum Field: String, CaseIterable, Sendable { case message, warning, activity, pod, state, failure }
+    /// What has been done
+    public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    public var warning: String? { get { object.value("warning") } set { object.set("warning", newValue) } }
+    /// The progress of a long step, which replaces the one before
+    public var activity: String? { get { object.value("activity") } set { object.set("activity", newValue) } }
+    /// A pod that has been brought up to date, or needed no change
+    public var pod: String? { get { object.value("pod") } set { object.set("pod", newValue) } }
+    /// Only in the last line
+    public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
+    public var failure: V1.ComposeFailure? { get { object.value("failure") } set { object.set("failure", newValue) } }
+  }
+  public struct ComposeFailure: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(code: String, message: String) {
+      object = [:]
+      object.add("code", code)
+      object.add("message", message)
+    }
+    public enum Field: String, CaseIterable, Sendable { case code, message }
+    /// As in the errors of the API
+    public var code: String { get { object.value("code", or: nil) } set { object.set("code", newValue) } }
+    public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
+  }
+  public struct ComposeSource: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(files: [V1.ComposeSource.File], variables: [String], profiles: [String], directory: String? = nil) {
+      object = [:]
+      object.add("files", files)
+      object.add("variables", variables)
+      object.add("profiles", profiles)
+      object.add("directory", directory)
+    }
+    public enum Field: String, CaseIterable, Sendable { case files, variables, profiles, directory }
+    /// The first is the Compose file
+    public var files: [V1.ComposeSource.File] { get { object.value("files", or: nil) } set { object.set("files", newValue) } }
+    public var variables: [String] { get { object.value("variables", or: nil) } set { object.set("variables", newValue) } }
+    public var profiles: [String] { get { object.value("profiles", or: nil) } set { object.set("profiles", newValue) } }
+    /// The directory that the files came from
+    public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
+    public struct File: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(path: String, text: String? = nil, stored: Bool? = nil) {
+        object = [:]
+        object.add("path", path)
+        object.add("text", text)
+        object.add("stored", stored)
+      }
+      public enum Field: String, CaseIterable, Sendable { case path, text, stored }
+      public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
+      public var text: String? { get { object.value("text") } set { object.set("text", newValue) } }
+      /// Its content is not shown
+      public var stored: Bool? { get { object.value("stored") } set { object.set("stored", newValue) } }
+    }
+  }
+  public struct ProjectRun: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(id: String, action: String, author: String, startedAt: Timestamp, state: V1.ProjectRun.State, failure: V1.ComposeFailure? = nil, plan: V1.ProjectPlan? = nil) {
+      object = [:]
+      object.add("id", id)
+      object.add("action", action)
+      object.add("author", author)
+      object.add("startedAt", startedAt)
+      object.add("state", state)
+      object.add("failure", failure)
+      object.add("plan", plan)
+    }
+    public enum Field: String, CaseIterable, Sendable { case id, action, author, startedAt, state, failure, plan }
+    public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+    public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
+    public var author: String { get { object.value("author", or: nil) } set { object.set("author", newValue) } }
+    public var startedAt: Timestamp { get { object.value("startedAt", or: nil) } set { object.set("startedAt", newValue) } }
+    public var state: V1.ProjectRun.State { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+    public var failure: V1.ComposeFailure? { get { object.value("failure") } set { object.set("failure", newValue) } }
+    public var plan: V1.ProjectPlan? { get { object.value("plan") } set { object.set("plan", newValue) } }
+    public enum State: String, StringEnum {
+      case running = "running"
+      case succeeded = "succeeded"
+      case failed = "failed"
+      case cancelled = "cancelled"
+    }
+  }
+  /// What the daemon needs to go on with a run after a restart
+  public struct ProjectPlan: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(request: V1.ComposeRequest, source: String? = nil, services: [String], roles: [String], isListed: Bool? = nil, spiffeID: String? = nil, tenure: String? = nil, changedPods: [String]? = nil, resources: [V1.Reference]? = nil) {
+      object = [:]
+      object.add("request", request)
+      object.add("source", source)
+      object.add("services", services)
+      object.add("roles", roles)
+      object.add("isListed", isListed)
+      object.add("spiffeID", spiffeID)
+      object.add("tenure", tenure)
+      object.add("changedPods", changedPods)
+      object.add("resources", resources)
+    }
+    public enum Field: String, CaseIterable, Sendable { case request, source, services, roles, isListed, spiffeID, tenure, changedPods, resources }
+    public var request: V1.ComposeRequest { get { object.value("request", or: nil) } set { object.set("request", newValue) } }
+    public var source: String? { get { object.value("source") } set { object.set("source", newValue) } }
+    /// The services that it acts on
+    public var services: [String] { get { object.value("services", or: nil) } set { object.set("services", newValue) } }
+    /// The author's roles at the start
+    public var roles: [String] { get { object.value("roles", or: nil) } set { object.set("roles", newValue) } }
+    /// Whether the author is an administrator by the daemon's own lists
+    public var isListed: Bool? { get { object.value("isListed") } set { object.set("isListed", newValue) } }
+    public var spiffeID: String? { get { object.value("spiffeID") } set { object.set("spiffeID", newValue) } }
+    public var tenure: String? { get { object.value("tenure") } set { object.set("tenure", newValue) } }
+    /// The pods that up changes, once that is decided
+    public var changedPods: [String] { get { object.value("changedPods", or: nil) } set { object.set("changedPods", newValue) } }
+    /// With down of named services: what they use
+    public var resources: [V1.Reference] { get { object.value("resources", or: nil) } set { object.set("resources", newValue) } }
   }
   public struct ComposePlan: Fields {
     public var object: JSONObject

@@ -3,6 +3,7 @@ import Client
 import CommonSchema
 import ComposeFormat
 import ComposePlanning
+import ComposeSchema
 import ComposeTranslation
 import ContainersSchema
 import Model
@@ -19,21 +20,24 @@ struct ProjectWatch: Sendable {
       .flag("quiet", nil, "Print only the output of a build step that fails"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    let named = arguments.allOperands("SERVICE")
-    let project = try Project(arguments, services: named)
-    let watch = try ProjectWatch(project, named, arguments)
-    if !arguments.flag("no-up") { try await UpCommand.start(project, named, arguments, fetching: .building) }
-    try await watch.run(in: Application(project.name, arguments))
+    let deployment = try Deployment(.up, arguments.allOperands("SERVICE"), arguments)
+    let watch = try ProjectWatch(deployment, arguments)
+    if !arguments.flag("no-up") { try await deployment.perform(fetching: .building) }
+    try await watch.run(in: Application(deployment.project.name, arguments))
     return 0
   }
 
-  private let project: Project
+  private let deployment: Deployment
   private let arguments: ParsedArguments
   private let rules: [WatchRule]
   private let changes: FileChanges
 
+  private var project: Project { deployment.project }
+
   /// Starts to record changes at once, so that none is missed while the services are built and started.
-  init(_ project: Project, _ named: [String], _ arguments: ParsedArguments) throws {
+  init(_ deployment: Deployment, _ arguments: ParsedArguments) throws {
+    let project = deployment.project
+    let named = deployment.named
     if !project.findings.errors.isEmpty { try project.findings.check() }
     var findings = Findings()
     let services = project.services.filter { !arguments.flag("no-deps") || named.isEmpty || named.contains($0.name) }
@@ -45,7 +49,7 @@ struct ProjectWatch: Sendable {
       findings.error(nil, "--no-build cannot be combined with the action rebuild of \(rule.service.name)")
     }
     try findings.check()
-    self.project = project
+    self.deployment = deployment
     self.arguments = arguments
     self.rules = rules
     changes = try FileChanges(
@@ -87,12 +91,8 @@ struct ProjectWatch: Sendable {
     if actions.contains("rebuild") { try await warningOnFailure(service.name) { try await rebuild(service) } }
     for (rule, paths) in triggered where rule.syncs { try await sync(rule, paths, application) }
     if actions.contains(where: { $0.hasSuffix("restart") }) {
-      for pod in try await application.pods(of: [service.name]) {
-        try await application.control("restart", pod.processes(of: [service.name]), of: pod)
-        let step = Startup.Step(pod: pod.name, services: [service.name], dependencies: []) { _ in false }
-        var startup = Startup(application)
-        try await startup.run([step], goal: .started)
-      }
+      try await application.perform(
+        V1.ComposeRequest(action: .restart, name: application.name, services: [service.name], noDependencies: true))
       Progress.print("service \(service.name) restarted")
     }
     for (rule, _) in triggered where rule.action == "sync+exec" { try await exec(rule, application) }
@@ -101,11 +101,7 @@ struct ProjectWatch: Sendable {
   /// Builds the service's image again, and updates and starts its pod.
   private func rebuild(_ service: Value.Member) async throws {
     try await Images(project, arguments).build(service)
-    let preparation = try await Preparation(project, arguments, fetching: .nothing)
-    try await preparation.createShared()
-    let steps = preparation.translation.workloads.map { PodUpdate($0, preparation).step }
-    var startup = Startup(preparation.application)
-    try await startup.run(steps.only { $0.services.contains(service.name) }, goal: .started)
+    try await deployment.limited(to: service.name).perform(fetching: .nothing)
     Progress.print("service \(service.name) rebuilt")
   }
 

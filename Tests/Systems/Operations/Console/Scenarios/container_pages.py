@@ -187,7 +187,7 @@ def operate(node, user, port):
     paste(page, "Text of", changed.replace("sleep 0.5;", "echo no table; exit 4;"))
     user.press("Review")
     press("Deploy")
-    expect(dialog.get_by_role("alert")).to_contain_text(re.compile(r"web is not started: service fill has failed.*no table", re.DOTALL))
+    expect(dialog.get_by_role("alert")).to_contain_text(re.compile(r"service fill has failed.*web keeps running as it was.*no table", re.DOTALL))
     user.press("Open the project", "link")
 
     for left in [["Volume"], []]:

@@ -1,4 +1,3 @@
-import Client
 import CommonSchema
 import ComposePlanning
 import ComposeTranslation
@@ -17,17 +16,22 @@ struct Startup: Sendable {
     var start: @Sendable (_ restarts: Bool) async throws -> Bool
   }
 
-  let application: Application
+  private let api: CallersAPI
   private let timeout: Duration?
   private var deadline: ContinuousClock.Instant?
-  private var changed: Set<String> = []
+  private var changed: Set<String>
+  /// The project's cells, if they have been read in this round.
+  private var cells: [V1.Resource]?
   /// Since when something has been in the same kind of state, by service and condition.
   private var waits: [String: (state: String, since: ContinuousClock.Instant)] = [:]
   private var reached: Set<String> = []
 
-  /// - Parameter timeout: the seconds that ``run(_:goal:)`` may take; 0 and `nil`: no limit.
-  init(_ application: Application, timeout: Int64? = nil) {
-    self.application = application
+  /// - Parameters:
+  ///   - timeout: the seconds that ``run(_:goal:)`` may take; 0 and `nil`: no limit.
+  ///   - changed: The pods that may have been changed before the daemon restarted.
+  init(_ api: CallersAPI, timeout: Int64?, changed: Set<String> = []) {
+    self.api = api
+    self.changed = changed
     self.timeout = timeout.flatMap { $0 > 0 ? .seconds($0) : nil }
   }
 
@@ -38,7 +42,8 @@ struct Startup: Sendable {
     var goals = steps.flatMap { step in step.services.map { Dependency(service: $0, pod: step.pod, condition: goal) } }
     var pause = Duration.milliseconds(20)
     while !open.isEmpty || !goals.isEmpty {
-      let pods = Dictionary(try await application.pods().map { ($0.name, $0) }) { $1 }
+      let pods = Dictionary(try await api.pods().map { ($0.name, $0) }) { $1 }
+      cells = nil
       // What is started in this round is judged in the next, by what is read then.
       let unstarted = Set(open.map(\.pod))
       for step in open {
@@ -70,11 +75,14 @@ struct Startup: Sendable {
     var wait = Wait(for: goal.service, in: pods[goal.pod], toBe: goal.condition, mayEnd: dependent == nil)
     if case .waiting(_, _, let process) = wait.verdict, waits[key]?.state != wait.stage {
       if process != nil {
-        Progress.print("waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "become healthy")")
+        api.report("waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "become healthy")")
       }
       waits[key] = (wait.stage, .now)
     }
-    try await wait.checkForFailure(after: ContinuousClock.now - (waits[key]?.since ?? .now), application)
+    try await wait.checkForFailure(after: ContinuousClock.now - (waits[key]?.since ?? .now)) {
+      if cells == nil { cells = try await api.list(V1.Cell.kind) }
+      return cells ?? []
+    }
     switch wait.verdict {
     case .waiting(let state, _, _):
       if let deadline, deadline < .now {
@@ -83,15 +91,15 @@ struct Startup: Sendable {
       return false
     case .reached:
       let word = goal.condition == .started ? "started" : goal.condition == .healthy ? "is ready" : "completed"
-      if changed.contains(goal.pod) { Progress.print("service \(goal.service) \(word)") }
+      if changed.contains(goal.pod) { api.report("service \(goal.service) \(word)") }
       if changed.contains(goal.pod), let notice = pods[goal.pod]?.resource.untyped.commonStatus.notice,
         reached.insert("notice of \(goal.pod)").inserted
       {
-        Progress.warn("service \(goal.service): \(notice)")
+        api.warn("service \(goal.service): \(notice)")
       }
       reached.insert(key)
     case .failed(let state, let process):
-      var text = "service \(goal.service) \(Readable.whole(state))"
+      var text = "service \(goal.service) \(state.replacing("\n", with: "\\n"))"
       if let dependent, let step {
         let isRunning = pods[step.pod]?.processes(of: [dependent]).contains(where: \.isRunning) == true
         let outcome =
@@ -103,22 +111,11 @@ struct Startup: Sendable {
           }
         text += "; \(dependent) \(outcome)"
       }
-      if let process { text += await application.lastLines(of: process) }
+      if let process { text += await api.lastLines(of: process) }
       if goal.isRequired { throw APIError(.internal, text) }
-      if reached.insert("\(key) \(dependent ?? "")").inserted { Progress.warn(text) }
+      if reached.insert("\(key) \(dependent ?? "")").inserted { api.warn(text) }
     }
     return true
   }
 }
 
-extension [Startup.Step] {
-  /// These steps, which no longer wait for the others.
-  func only(_ isKept: (Element) -> Bool) -> Self {
-    let pods = Set(filter(isKept).map(\.pod))
-    return filter(isKept).map { step in
-      var step = step
-      step.dependencies.removeAll { !pods.contains($0.pod) }
-      return step
-    }
-  }
-}

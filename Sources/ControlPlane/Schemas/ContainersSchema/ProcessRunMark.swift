@@ -1,5 +1,4 @@
 import CommonSchema
-import ContainersSchema
 import Model
 
 /// A value that changes whenever a run of a process starts or ends.

@@ -1,0 +1,189 @@
+import Async
+import Bytes
+import ComposeFormat
+import ComposePlanning
+import ComposeSchema
+import ComposeTranslation
+import ContainersSchema
+import Crypto
+import Gateway
+import Model
+import Store
+
+/// Reads and writes the resources of the kind `Project`. The writes to one project happen one after the other.
+final class ProjectRecords: Sendable {
+  private static let sourcesMax = 16
+
+  private let gateway: Gateway
+  private let vault: SourceVault
+  private let locks = KeyLocks()
+
+  init(_ gateway: Gateway, _ vault: SourceVault) {
+    self.gateway = gateway
+    self.vault = vault
+  }
+
+  func find(_ key: ResourceKey) async throws -> Typed<V1.Project>? { try await gateway.store.find(V1.Project.self, key) }
+
+  /// Returns a stored source, and its entry in the project.
+  func source(_ id: String, of key: ResourceKey) async throws -> (entry: StoredSource, source: ProjectSource) {
+    try await locks.with(key) {
+      guard let entry = try await find(key)?.spec.sources.first(where: { $0.id == id }) else {
+        throw APIError(.notFound, "project \(key.name) has no source \"\(id.prefix(80))\"")
+      }
+      return (entry, try await vault.load(entry, of: key))
+    }
+  }
+
+  // MARK: Writing
+
+  /// Stores a source and the run that deploys it. The project changes in one transaction.
+  ///
+  /// - Parameter base: The id of the stored source that this one was made from.
+  /// - Returns: The run, whose plan names the source.
+  func store(
+    _ source: ProjectSource, of loaded: Project, base: String?, with run: V1.ProjectRun, by caller: Caller
+  ) async throws -> V1.ProjectRun {
+    let key = ProjectKind.key(of: loaded.name, owner: caller.user)
+    return try await locks.with(key) {
+      var project = try await findOrAdopt(loaded.name, owner: caller.user)
+      var entry = StoredSource(id: Self.newID(), files: loaded.files.map { source.origin == nil ? source.shown($0) : $0 })
+      entry.services = loaded.allServices.map(\.name)
+      let replaced = project.spec.sources.filter { isReplaced($0, by: entry, base: base, in: project, by: caller) }
+      entry.id = replaced.first?.id ?? entry.id
+      if let last = replaced.first, (try? await vault.load(last, of: key)) == source {
+        entry.secrets = last.secrets
+        entry.digest = last.digest
+      } else {
+        let saved = try await vault.save(source, of: key, by: caller)
+        entry.secrets = saved.secrets
+        entry.digest = saved.digest
+      }
+      let kept = project.spec.sources.filter { !replaced.contains($0) }
+      project.spec.sources = kept.suffix(Self.sourcesMax - 1) + [entry]
+      var stored = run
+      stored.plan?.source = entry.id
+      project.status.record(stored)
+      try await write(project, by: caller)
+      try await vault.removeUnused(of: key, keeping: project.spec.sources)
+      return stored
+    }
+  }
+
+  /// Changes the status of a project. A project that has only pods so far gets its resource.
+  func update(_ name: String, owner: String, _ edit: (inout V1.Project.Status) -> Void) async throws {
+    try await locks.with(ProjectKind.key(of: name, owner: owner)) {
+      var project = try await findOrAdopt(name, owner: owner)
+      edit(&project.status)
+      try await write(project, by: nil)
+    }
+  }
+
+  /// Records a run that has ended. It forgets the files whose services the run has removed, and the whole project if
+  /// nothing is left of it.
+  func finish(_ run: V1.ProjectRun, of name: String, owner: String, removed: Set<String>) async throws {
+    let key = ProjectKind.key(of: name, owner: owner)
+    try await locks.with(key) {
+      guard var project = try await find(key) else { return }
+      project.status.record(run)
+      let inUse = Set(project.status.runs.compactMap(\.plan?.source))
+      let hasRemoved = run.action == "down" && run.state == .succeeded
+      guard hasRemoved || project.spec.sources.isEmpty else { return try await write(project, by: nil) }
+      let existing = Set(try await pods(of: name, owner: owner).flatMap(Self.services))
+      project.spec.sources.removeAll { source in
+        !inUse.contains(source.id) && existing.isDisjoint(with: source.services) && !removed.isDisjoint(with: source.services)
+      }
+      let isBusy = project.status.runs.contains { $0.state == .running }
+      if existing.isEmpty, project.spec.sources.isEmpty, !isBusy {
+        try await vault.removeUnused(of: key, keeping: [])
+        _ = try await gateway.store.transaction([.delete(key)])
+      } else {
+        try await write(project, by: nil)
+        try await vault.removeUnused(of: key, keeping: project.spec.sources)
+      }
+    }
+  }
+
+  /// Gives a resource to each project that has only pods, as those of version 0.2.0 do.
+  func adoptAll() async throws {
+    var seen = Set<ResourceKey>()
+    for pod in try await gateway.store.all(kind: V1.Pod.kind) where !pod.isDeleting {
+      guard let name = pod.metadata.labels[Names.projectLabel], !name.isEmpty, name == Project.normalized(name) else {
+        continue
+      }
+      let key = ProjectKind.key(of: name, owner: pod.metadata.owner)
+      guard seen.insert(key).inserted, try await find(key) == nil else { continue }
+      try await update(name, owner: key.owner) { _ in }
+    }
+  }
+
+  /// Writes what has changed of a project.
+  ///
+  /// - Parameter caller: The user whose quota applies. Without one, the write is for a project that exists already.
+  private func write(_ project: Typed<V1.Project>, by caller: Caller?) async throws {
+    let before = try await find(project.key)
+    var status = project.status
+    status.summarize(at: .now())
+    let hasNewSpec = before?.spec != project.spec
+    status.observedGeneration = (before?.metadata.generation ?? 0) + (hasNewSpec ? 1 : 0)
+    let writes: [Write] = (hasNewSpec ? [.apply(project.untyped)] : []) + [.updateStatus(project.key, status: status.json)]
+    if let caller {
+      try await gateway.commit(writes, by: caller)
+    } else {
+      _ = try await gateway.store.transaction(writes)
+    }
+  }
+
+  // MARK: Parts
+
+  /// Returns the stored project, or a new one with a source for each set of files that its pods name.
+  private func findOrAdopt(_ name: String, owner: String) async throws -> Typed<V1.Project> {
+    let key = ProjectKind.key(of: name, owner: owner)
+    if let stored = try await find(key) { return stored }
+    let podsByFiles = Dictionary(grouping: try await pods(of: name, owner: owner)) {
+      $0.metadata.annotations[Metadata.projectFilesAnnotation] ?? ""
+    }
+    let sources = podsByFiles.sorted { $0.key < $1.key }.prefix(Self.sourcesMax).map { files, pods in
+      StoredSource(id: Self.newID(), files: files.split(separator: ",").map(String.init), services: pods.flatMap(Self.services))
+    }
+    let metadata = Metadata(name: key.name, owner: owner, labels: [Names.projectLabel: name])
+    return Typed(metadata: metadata, spec: V1.Project.Spec(name: name, sources: sources))
+  }
+
+  /// Returns whether a new source takes the place of a stored one: it is a later version of it, or has all its services.
+  private func isReplaced(
+    _ old: StoredSource, by new: StoredSource, base: String?, in project: Typed<V1.Project>, by caller: Caller
+  ) -> Bool {
+    let hasSameFile = old.files.first?.hasPrefix("/") == true && old.files.first == new.files.first
+    guard old.id == base || hasSameFile || Set(old.services).isSubset(of: new.services) else { return false }
+    return old.pods(in: project.spec.name).allSatisfy { gateway.allows(.apply, kind: V1.Pod.kind, name: $0, by: caller) }
+  }
+
+  private func pods(of name: String, owner: String) async throws -> [Resource] {
+    try await gateway.store.all(kind: V1.Pod.kind, owner: owner).filter {
+      $0.metadata.labels[Names.projectLabel] == name && !$0.isDeleting
+    }
+  }
+
+  private static func services(of pod: Resource) -> [String] {
+    (pod.metadata.annotations[Names.servicesAnnotation] ?? "").split(separator: " ").map(String.init)
+  }
+
+  static func newID() -> String { Hex.encode(SecureRandom.bytes(6)) }
+}
+
+extension StoredSource {
+  /// Returns the names that the pods of the source's services have, if each has its own.
+  func pods(in project: String) -> [String] { services.map { Names.resource("\(project)-\($0)") } }
+}
+
+/// A lock for each resource, which may be held across suspension points.
+final class KeyLocks: Sendable {
+  private let held = Monitor<Set<ResourceKey>>([])
+
+  func with<Value>(_ key: ResourceKey, _ work: () async throws -> Value) async throws -> Value {
+    try await held.when { $0.insert(key).inserted ? true : nil }
+    defer { held.update { _ = $0.remove(key) } }
+    return try await work()
+  }
+}
