@@ -24,7 +24,8 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Name"}
       responses:
-        "200": {description: "A line with the run or an error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+        "200": {description: "The run that has ended", content: {application/json: {schema: {$ref: "#/components/schemas/BackupRun"}}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/backups/{name}/verifications:
     post:
       operationId: verifyBackup

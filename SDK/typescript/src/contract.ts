@@ -2166,6 +2166,7 @@ export interface Operations {
   "POST /v1/automata/{name}/variables": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
   "POST /v1/automata/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "GET /v1/backups/{name}/runs": { params: { name: string }; answer: Schemas["BackupRuns"] };
+  "POST /v1/backups/{name}/cancellations": { params: { name: string }; answer: Schemas["BackupRun"] };
   "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload"; signal?: string; graceSeconds?: number }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/pods/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };

@@ -110,6 +110,7 @@ import Testing
       "GET /v1/identities/certificates", "POST /v1/identities/certificates",
       "DELETE /v1/identities/certificates/{name}", "POST /v1/identities/daemon", "PUT /v1/quota",
       "PUT /v1/users/{name}/team", "POST /v1/users/{name}/access", "PUT /v1/users/{name}/access",
+      "GET /v1/users/{name}/workloads",
     ]
     #expect(Set(missing) == Set(administration))
     await test.stop()

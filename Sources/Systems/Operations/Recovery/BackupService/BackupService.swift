@@ -71,9 +71,8 @@ public final class BackupService: Service {
       },
       Route(.post, "/v1/backups/{name}/cancellations") { [self] request, context in
         let backup = try await backup(request, context)
-        let runner = try startedRunner()
-        let user = try context.caller().account
-        return .progress { _ in try await runner.cancel(backup, by: user).json }
+        try request.requireAccept("application/json")
+        return .json(try await startedRunner().cancel(backup, by: context.caller().account).json)
       },
       Route(.post, "/v1/backups/{name}/verifications") { request, context in
         let catalog = try await catalog(request, context)

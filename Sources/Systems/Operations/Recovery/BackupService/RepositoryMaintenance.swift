@@ -50,7 +50,8 @@ struct RepositoryMaintenance: Sendable {
     // A backup whose date cannot be read is not one that Aether has named, and stays.
     let dated = complete.compactMap { run in run.startedAt.map { (run: run, date: $0) } }
     let history = clock.snapshot
-    let keptIndices = retention.kept(of: dated.map(\.date), age: history.age)
+    // The dates are rounded down to seconds, which could lead out of the time since the clock was last set.
+    let keptIndices = retention.kept(of: dated.map(\.date)) { history.age(of: $0 + .seconds(1)) }
     let kept = Set(keptIndices.map { dated[$0].run }).union(complete.filter { $0.startedAt == nil })
     guard !kept.isEmpty else { return }
     let old = earlier.filter { !kept.contains($0.run) }

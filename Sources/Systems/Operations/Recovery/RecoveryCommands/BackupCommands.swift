@@ -67,13 +67,14 @@ enum BackupCommands {
 
   private static let cancel = Command(
     "cancel", "Cancel the backup that is running",
-    discussion: "The command waits for the backup's `after` hooks. Earlier backups are kept.", operands: [nameOperand]
+    discussion: "The command waits for the backup's `after` hooks. Earlier backups are kept.", options: [.json],
+    operands: [nameOperand]
   ) { arguments in
-    let run = V1.BackupRun(try await postShowingProgress(path(arguments, "cancellations"), APIClient(arguments)))
+    let run = V1.BackupRun(try await APIClient(arguments).call("POST", path(arguments, "cancellations")))
     let isCancelled = run.cancelled == true
     // The first problem of a cancelled run only says so.
     for text in run.problems.dropFirst(isCancelled ? 1 : 0) { Output.error(Readable.whole(text)) }
-    try Output.write("backup \(run.id) \(isCancelled ? "cancelled" : "had already ended")\n")
+    try Output.write(run.json, arguments, or: "backup \(run.id) \(isCancelled ? "cancelled" : "had already ended")\n")
     return 0
   }
 
