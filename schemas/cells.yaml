@@ -214,6 +214,7 @@ components:
             processes: {type: object, required: [total, running], properties: {total: {type: integer, description: "Declared processes"}, running: {type: integer}, summary: {type: string, description: "Running and declared processes, such as 0/1"}}}
             backups: {type: array, items: {type: string}, description: "Backups that have paused the cell"}
             layer: {type: string, description: "Set while the cell has files in its writable layer"}
+            filesLostAt: {type: string, format: date-time, description: "When a replica's cell last started without the files that it had written over its image"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             restarts: {type: integer, default: 0, description: "Total restarts of all processes in the cell"}
     ReachedLimit:
@@ -286,6 +287,18 @@ components:
         message: {type: string, description: "Why it was rolled back"}
         imagesResolvedAt: {type: string, format: date-time, description: "createdAt of the earlier revision whose images it keeps"}
         containers: {type: boolean, description: "Whether a pod's cells with images get spec.container. Absent for templates from versions without that field"}
+        images: {type: object, additionalProperties: {type: string}, description: "The digests of its images, by the names in its template"}
+        preparation: {type: string, enum: [Pending, Abandoned], description: "Set until its images are pulled, and its secrets, volumes and ports are checked"}
+    RestoredFiles:
+      description: "The writable layer of a container, which a restored pod or deployment takes from the trash"
+      type: object
+      required: [id, replica, container, image]
+      properties:
+        id: {type: string, description: "The item in the trash"}
+        replica: {type: integer, description: "The number of the replica"}
+        container: {type: string, description: "Empty for a deployment"}
+        image: {type: string}
+        node: {type: string}
     DeploymentResourceStatus:
       description: "Phases: Pending, Progressing, Running, Degraded, Failed, Stopped, Terminating"
       allOf:
@@ -300,6 +313,7 @@ components:
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
             templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}
+            restoredFiles: {type: array, items: {$ref: "#/components/schemas/RestoredFiles"}, description: "After a restore from the trash, the files that wait for their replicas"}
     PodResourceStatus:
       description: "Phases as for a deployment, and Completed"
       allOf:
@@ -335,6 +349,7 @@ components:
               description: "The replicas, by name"
             history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
             templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}
+            restoredFiles: {type: array, items: {$ref: "#/components/schemas/RestoredFiles"}, description: "After a restore from the trash, the files that wait for their replicas"}
     NetworkResourceStatus:
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}

@@ -215,6 +215,7 @@ components:
         images: {type: integer}
         layers: {type: integer}
         bytes: {type: integer}
+        keptByTrash: {type: integer, default: 0, description: "Untagged images that stay only because files of containers in the trash need them"}
     PullProgress:
       description: "A line of POST /v1/image-pulls or /v1/image-pushes"
       type: object

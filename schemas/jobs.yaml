@@ -35,7 +35,7 @@ components:
         message: {type: string}
         retryAt: {type: string, format: date-time, description: "When the next attempt is due, until that starts"}
     JobResourceStatus:
-      description: "Phases: Scheduled, Suspended, Running, Completed, Failed, Terminating"
+      description: "Phases: Pending, Scheduled, Suspended, Running, Completed, Failed, Terminating"
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object

@@ -792,9 +792,9 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/WorkloadKinds"}
         - {$ref: "#/components/parameters/Name"}
-      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [replicas], properties: {replicas: {type: integer, minimum: 0}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [replicas], properties: {replicas: {type: integer, minimum: 0}, shareVolumes: {type: boolean, description: "Also sets spec.shareVolumes"}}}}}}
       responses:
-        "200": {description: "The resource", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
+        "200": {description: "The resource. A warning about the new number is in status.notice.", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/{kinds}/{name}/usage:
@@ -1143,6 +1143,7 @@ components:
             properties:
               action: {type: string, enum: [created, updated, unchanged]}
               notice: {type: string, description: "With dryRun: the effect of the change on the running workload. Otherwise: what became of the caller's changes of it that waited for approval"}
+              warning: {type: string, description: "A risk of the resource as it is declared"}
               planned: {type: string, enum: [created, updated, unchanged], description: "With dryRun: the action that a real apply would take"}
               changes:
                 type: array

@@ -44,6 +44,7 @@ components:
               name: {type: string}
               owner: {type: string}
               node: {type: string}
+              origin: {type: string, description: "For the files of a container: the uid of the cell that wrote them"}
               bytes: {type: integer}
               deletedAt: {type: string, format: date-time}
               expiresAt: {type: string, format: date-time}

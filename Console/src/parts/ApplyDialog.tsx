@@ -126,7 +126,7 @@ const named = (references: Reference[]) =>
   references.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`).join(", ");
 
 function Planned(
-  { result: { resource, planned = "unchanged", changes = [], notice, restarts, usedBy } }: { result: ApplyResult },
+  { result: { resource, planned = "unchanged", changes = [], notice, warning, restarts, usedBy } }: { result: ApplyResult },
 ) {
   const [tone, words] = plans[planned];
   return (
@@ -136,6 +136,7 @@ function Planned(
         <Badge tone={tone}>{words}</Badge>
       </div>
       {notice && <Notice tone="warn">{notice}</Notice>}
+      {warning && <Notice tone="warn">{warning}</Notice>}
       {!!restarts?.length && <Notice tone="warn">Restarts with it: {named(restarts)}</Notice>}
       {!!usedBy?.length && <Notice>Used by {named(usedBy)}</Notice>}
       {changes.length > 0 && planned !== "created" && <Changes changes={changes} />}

@@ -546,6 +546,7 @@ export type DeploymentSpec = {
     /** The name by which mounts refer to it. */ name: string;
     /** Size of each volume, at least 16Mi. Raising it grows the existing volumes. Default: no limit. */ size?: string | number;
   }>;
+  /** Lets several replicas write to the same volumes at once. Without it, a volume that a single replica has written gets no second writer: more replicas are refused, and an update stops the old replica first. */ shareVolumes?: boolean;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** The spec of each replica's cell. */ cell?: {
     /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
@@ -778,7 +779,7 @@ export type DeploymentSpec = {
     };
   };
   /** Rolling update settings. */ rollout?: {
-    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. */ surge?: number;
+    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. It is always 0 for a single replica that writes to a volume, unless shareVolumes is set. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
     /** What happens when an update fails. rollback: return to the last complete revision. wait: keep trying. */ onFailure?: "rollback" | "wait";
@@ -917,7 +918,7 @@ export type InitiativeSpec = {
   };
 };
 
-/** A program that runs to completion in a cell, once or on a schedule. The cell is the job's name without its last component. */
+/** A program that runs to completion in a cell, once or on a schedule. The job's name without its last component names the cell, or a deployment, a pod or a pod's container. */
 export type JobSpec = {
   /** A five-field cron expression, such as 30 2 * * mon-fri; @hourly, @daily, @weekly, @monthly or @yearly; or @every 90s. Without it, the job runs once, and again when its process fields change. */ schedule?: string;
   /** Time zone of the schedule, such as Europe/Berlin. */ timeZone?: string;
@@ -930,6 +931,9 @@ export type JobSpec = {
   /** Time after which an attempt is stopped and counts as failed. Default: no limit. */ timeout?: string | number;
   /** Time limit for all attempts, including the delays between them. Default: no limit. */ deadline?: string | number;
   /** Number of runs that are kept with their logs. The latest failed run is kept in addition. */ history?: number;
+  /** The pod that the job runs in. The daemon sets it from a name of the form POD/NAME or POD/CONTAINER/NAME. */ pod?: string;
+  /** The pod's container that the job runs in. The daemon sets it from a name of the form POD/CONTAINER/NAME. Default: the first one. */ container?: string;
+  /** The deployment that the job runs in. The daemon sets it from a name of the form DEPLOYMENT/NAME. */ deployment?: string;
   /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
   /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
   /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
@@ -1472,9 +1476,10 @@ export type PodSpec = {
     /** The name by which mounts refer to it. */ name: string;
     /** Size of each volume, at least 16Mi. Raising it grows the existing volumes. Default: no limit. */ size?: string | number;
   }>;
+  /** Lets several replicas write to the same volumes at once. Without it, a volume that a single replica has written gets no second writer: more replicas are refused, and an update stops the old replica first. */ shareVolumes?: boolean;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** Rolling update settings. */ rollout?: {
-    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. */ surge?: number;
+    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. It is always 0 for a single replica that writes to a volume, unless shareVolumes is set. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
     /** What happens when an update fails. rollback: return to the last complete revision. wait: keep trying. */ onFailure?: "rollback" | "wait";
@@ -1730,7 +1735,7 @@ export type Swarm = Resource<SwarmSpec, Schemas["SwarmResourceStatus"]>;
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
   /** Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory. */ size?: string | number;
-  /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes that were created before this field existed are shared unless it is false. */ shared?: boolean;
+  /** Whether several workloads, or several replicas of one, may mount it for writing at once. Otherwise a second workload waits. On a volume of a Compose project, it does not cover replicas. Volumes that were created before this field existed are shared unless it is false. */ shared?: boolean;
 };
 export type Volume = Resource<VolumeSpec, Schemas["VolumeResourceStatus"]>;
 
@@ -1952,14 +1957,15 @@ export interface Schemas {
   RestoredPath: { path: string; node?: string };
   BackupRun: { id: string; startedAt: string; finishedAt: string; addedBytes: number; pauseMilliseconds: number; problems: Array<string>; warnings: Array<string>; leftOut?: Array<string>; cancelled?: boolean };
   BackupResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; lastRun?: Schemas["BackupRun"]; lastSuccessAt?: string; nextRunAt?: string; runningSince?: string; repositories?: Array<string> };
-  CellResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; readyAt?: string; addresses?: Array<string>; processes?: { total: number; running: number; summary?: string }; backups?: Array<string>; layer?: string; ports?: Array<Schemas["PortClaim"]>; restarts?: number };
+  CellResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; readyAt?: string; addresses?: Array<string>; processes?: { total: number; running: number; summary?: string }; backups?: Array<string>; layer?: string; filesLostAt?: string; ports?: Array<Schemas["PortClaim"]>; restarts?: number };
   ReachedLimit: { kind: string; field: string; bytes?: number };
   ProcessExit: { reason: "Completed" | "Error" | "Signaled" | "OOMKilled" | "Stopped" | "Unhealthy" | "StartFailed" | "Lost"; summary: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; pid?: number; startedAt?: string; finishedAt: string; message: string };
   ProcessResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; pid?: number; startedAt?: string; finishedAt?: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; droppedOutputBytes?: number; restarts?: number; outOfMemoryKills?: number; nextRestartAt?: string; lastExit?: Schemas["ProcessExit"]; history?: { quickEnds: number; fingerprint?: string; variables?: string; files?: string } };
   ReplicaCounts: { wanted: number; ready: number; updated: number; summary: string; cells: Array<string> };
-  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string; imagesResolvedAt?: string; containers?: boolean };
-  DeploymentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; homes?: Record<string, string>; numbers?: Array<number>; ports?: Array<Schemas["PortClaim"]>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
-  PodResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; homes?: Record<string, string>; numbers?: Array<number>; restarts?: number; addresses?: Array<string>; instances?: Record<string, { ready: boolean; addresses: Array<string>; containers: Record<string, { phase: string; restarts: number; message?: string; lastExit?: { summary?: string; exitCode?: number; finishedAt?: string } }> }>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
+  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string; imagesResolvedAt?: string; containers?: boolean; images?: Record<string, string>; preparation?: "Pending" | "Abandoned" };
+  RestoredFiles: { id: string; replica: number; container: string; image: string; node?: string };
+  DeploymentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; homes?: Record<string, string>; numbers?: Array<number>; ports?: Array<Schemas["PortClaim"]>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>>; restoredFiles?: Array<Schemas["RestoredFiles"]> };
+  PodResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; homes?: Record<string, string>; numbers?: Array<number>; restarts?: number; addresses?: Array<string>; instances?: Record<string, { ready: boolean; addresses: Array<string>; containers: Record<string, { phase: string; restarts: number; message?: string; lastExit?: { summary?: string; exitCode?: number; finishedAt?: string } }> }>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>>; restoredFiles?: Array<Schemas["RestoredFiles"]> };
   NetworkResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; range?: string; gateway?: string; range6?: string; gateway6?: string; memberCount?: number; members?: Array<{ name: string; address?: string; address6?: string }> };
   ProcessEvent: { time: string; type: string; cell?: string; process?: string; message?: string; program?: string; pid?: number; cellPid?: number; parent?: number; exitCode?: number; signal?: string; sender?: number };
   ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string };
@@ -2003,7 +2009,7 @@ export interface Schemas {
   ImageHistory: { items: Array<Schemas["ImageStep"]> };
   ImageStep: { createdAt?: string; createdBy: string; comment: string; size: number };
   PushedImage: { name: string; digest: string };
-  ImagePrune: { images: number; layers: number; bytes: number };
+  ImagePrune: { images: number; layers: number; bytes: number; keptByTrash?: number };
   PullProgress: { layers: number; layersDone: number; bytes: number; bytesTotal?: number };
   JobRun: { number: number; process: string; trigger: "apply" | "schedule" | "manual"; attempt: number; first: number; firstAt: string; dueAt: string; createdAt: string; phase: "Running" | "Completed" | "Failed"; startedAt?: string; finishedAt?: string; exitCode?: number; reason?: string; message?: string; retryAt?: string };
   JobResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; nextRunAt?: string; nextRun?: string; lastSuccessAt?: string; completed?: number; failed?: number; skipped?: number; lastRun?: Schemas["JobRun"]; runs?: Array<Schemas["JobRun"]>; position?: { handledUntil: string; timing: string; work: string } };
@@ -2040,7 +2046,7 @@ export interface Schemas {
   NodePlacement: { node?: string; selector?: string; tolerations?: Array<string>; spreadGroup?: string; spreadBy?: string; onNodeLoss?: "move" | "wait"; moveAfter?: string };
   Manifests: Array<Manifest>;
   ResourceList: { items: Array<Resource>; revision: number; continue?: string };
-  ApplyResults: { approvals?: Array<string>; results: Array<{ action: "created" | "updated" | "unchanged"; notice?: string; planned?: "created" | "updated" | "unchanged"; changes?: Array<{ path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }>; restarts?: Array<Schemas["Reference"]>; usedBy?: Array<Schemas["Reference"]>; resource: Resource }>; pruned?: Array<{ kind: string; name: string; uid?: string; action: "pruned" | "kept"; notice?: string; error?: Record<string, unknown> }> };
+  ApplyResults: { approvals?: Array<string>; results: Array<{ action: "created" | "updated" | "unchanged"; notice?: string; warning?: string; planned?: "created" | "updated" | "unchanged"; changes?: Array<{ path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }>; restarts?: Array<Schemas["Reference"]>; usedBy?: Array<Schemas["Reference"]>; resource: Resource }>; pruned?: Array<{ kind: string; name: string; uid?: string; action: "pruned" | "kept"; notice?: string; error?: Record<string, unknown> }> };
   Reference: { kind: string; name: string };
   Relations: { partOf: Array<Schemas["Reference"]>; uses: Array<{ kind: string; name: string; field: string }>; usedBy: Array<{ kind: string; name: string; fields: Array<string> }>; hiddenUsers: number };
   WatchEvent: { type: "created" | "updated" | "deleted" | "synced" | "error"; revision?: number; resource?: Resource; error?: Record<string, unknown> };
@@ -2105,7 +2111,7 @@ export interface Schemas {
   SwarmTask: { name: string; state: "waiting" | "running" | "done" | "failed"; until?: string; limit?: string; compensation: boolean; members: Array<string>; agents?: Array<string>; message: string; initiative?: number };
   SwarmEvent: { number: number; height: number; time: string; kind: string; initiative?: number; text: string };
   SwarmDiscovery: { title: string; url: string; description?: string; category: string; score: number; source: string; member?: string; createdAt: string; initiative?: number };
-  Trash: { items: Array<{ id: string; kind: string; name: string; owner: string; node?: string; bytes: number; deletedAt: string; expiresAt: string }>; unreachable: Array<string> };
+  Trash: { items: Array<{ id: string; kind: string; name: string; owner: string; node?: string; origin?: string; bytes: number; deletedAt: string; expiresAt: string }>; unreachable: Array<string> };
   VolumeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; size?: number; sharedByDefault?: boolean; used?: number; free?: number; diskPressure?: string; users?: Array<string> };
   WireValue: { value: unknown };
   WireResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; from?: string; to?: string; values?: number; refused?: number; failures?: number; value?: unknown; valueAt?: string; lastRefusal?: string; lastRefusalAt?: string };
@@ -2256,7 +2262,7 @@ export interface Operations {
   "GET /v1/workloads/{name}": { params: { name: string }; query: { verb: "logs" | "exec" | "copy" | "ports" | "start" | "stop" | "restart" | "scale" | "usage" | "events"; kind?: string }; answer: Schemas["WorkloadMatch"] };
   "PUT /v1/{kinds}/{name}/files": { params: { kinds: string; name: string }; query: { container?: string; path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
   "POST /v1/{kinds}/{name}/control": { params: { kinds: string; name: string }; json: { action: string }; answer: Record<string, unknown> };
-  "POST /v1/{kinds}/{name}/scale": { params: { kinds: string; name: string }; json: { replicas: number }; answer: Resource };
+  "POST /v1/{kinds}/{name}/scale": { params: { kinds: string; name: string }; json: { replicas: number; shareVolumes?: boolean }; answer: Resource };
   "GET /v1/{kinds}/{name}/usage": { params: { kinds: string; name: string }; query?: { container?: string }; answer: Schemas["WorkloadUsage"] };
   "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
   "GET /v1/automata/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };

@@ -129,6 +129,9 @@ enum ApplyCommands {
     for warning in manifests.flatMap({ manifest in readers.flatMap { $0.warnings(of: manifest) } }) {
       try Output.write(warning + "\n", to: STDERR_FILENO)
     }
+    for result in V1.ApplyResults(answer).results {
+      if let warning = result.warning { Output.error("warning: \(result.label): \(warning)") }
+    }
     return (V1.ApplyResults(answer), client)
   }
 

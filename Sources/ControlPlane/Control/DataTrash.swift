@@ -14,7 +14,7 @@ public protocol DataTrash: Sendable {
   func keep(_ item: TrashItem) async throws
 }
 
-/// Data that a service moves to the trash on its own: an image, or the writable layer of a cell.
+/// What a service moves to the trash on its own: an image, the writable layer of a cell, or the definition of a pod.
 public struct TrashItem: Sendable {
   /// The resource that a restore declares. It has a new uid.
   public var resource: Resource
@@ -26,6 +26,8 @@ public struct TrashItem: Sendable {
   public var files: [String: String] = [:]
   /// The digest of one of the owner's images that is kept with it.
   public var image: String?
+  /// The uid of the cell that has written the files.
+  public var origin: String?
 
   public init(_ resource: Resource) { self.resource = resource }
 }

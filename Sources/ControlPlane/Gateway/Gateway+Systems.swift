@@ -113,6 +113,11 @@ extension Gateway {
     try await approvals.requireApproval(toAccess: key, by: caller)
   }
 
+  /// Returns the approvers that must agree to a command in a resource, such as `swarm/ops`.
+  public func approvers(toAccess key: ResourceKey) async throws -> [String] {
+    try await approvals.approvers(toAccess: key)
+  }
+
   /// Requires approval to delete a resource. It also refuses to delete an approver that is still in use.
   public func requireApproval(toDelete key: ResourceKey, purges: Bool = false, by caller: Caller?) async throws {
     try await approvals.requireApproval(toDelete: key, purges: purges, by: caller)

@@ -42,6 +42,12 @@ public protocol Service: Sendable {
   /// may still be refused.
   /// - Parameter previous: the stored resource.
   func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource
+  /// Refuses a declared resource of its kinds because of the other resources that it uses.
+  ///
+  /// - Parameter batch: the resources of the same request, which take the place of stored ones.
+  func validate(_ resource: Resource, previous: Resource?, among batch: [ResourceKey: Resource]) async throws
+  /// Returns a warning for the client that applies a valid resource of its kinds, if there is a risk to name.
+  func warning(about resource: Resource, among batch: [ResourceKey: Resource]) async throws -> String?
   /// Whether a tag in a resource stands for another image now than the one that its work would keep. Only `apply` asks.
   func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool
   /// Refuses new resources that together exceed a limit of the service.
@@ -85,6 +91,8 @@ extension Service {
   public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
+  public func validate(_ resource: Resource, previous: Resource?, among batch: [ResourceKey: Resource]) async throws {}
+  public func warning(about resource: Resource, among batch: [ResourceKey: Resource]) async throws -> String? { nil }
   public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool { false }
   public func requireRoom(for resources: [Resource]) async throws(APIError) {}
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }

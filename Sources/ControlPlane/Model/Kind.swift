@@ -25,6 +25,8 @@ public struct KindDefinition: Sendable {
   public var parentKind: String?
   /// Validates a spec against the spec of its parent.
   public var validateInParent: (@Sendable (_ spec: JSON, _ parent: JSON) throws(APIError) -> Void)?
+  /// What a resource can be part of if no resource of ``parentKind`` has the name of its parent.
+  public var otherParents: ParentRule?
   /// A resource `a/b` runs inside `a` of the same kind, if that exists.
   public var nests = false
   /// The initial `metadata.finalizers` of a new resource.
@@ -65,6 +67,25 @@ public struct KindDefinition: Sendable {
     }
   }
 
+  /// A rule that lets a resource be part of resources of further kinds.
+  public struct ParentRule: Sendable {
+    /// Names those kinds for error messages, such as `a pod`.
+    public var summary: String
+    /// Returns the possible parents of a resource. The first one that exists is its parent.
+    public var candidates: @Sendable (ResourceKey) -> [ResourceKey]
+    /// Validates a resource against its parent, and returns it with the parent named in its spec.
+    public var bind: @Sendable (_ resource: Resource, _ parent: Resource) throws(APIError) -> Resource
+
+    public init(
+      summary: String, candidates: @escaping @Sendable (ResourceKey) -> [ResourceKey],
+      bind: @escaping @Sendable (_ resource: Resource, _ parent: Resource) throws(APIError) -> Resource
+    ) {
+      self.summary = summary
+      self.candidates = candidates
+      self.bind = bind
+    }
+  }
+
   /// Whether names may also contain `_`.
   public var allowsUnderscores = false
   /// Whether `/v1/PLURAL` is the API of another system, so that the resources are only at `/v1/resources/PLURAL`.
@@ -73,6 +94,8 @@ public struct KindDefinition: Sendable {
   public var approves = false
   /// Whether its deletion destroys data that no file can declare again: it is not pruned, nor deleted with its file.
   public var holdsData = false
+  /// Whether the trash keeps a deleted resource of the kind even if it has no data.
+  public var trashKeepsDefinition = false
   /// Whether resources of the kind only serve others, as volumes and networks do. They are not pruned while in use.
   public var servesWorkloads = false
   /// Whether resources of the kind only hold data or settings, and do nothing by themselves.

@@ -39,3 +39,9 @@ public struct VolumeUser: Sendable, Equatable {
   /// Stores this user in the labels of a cell, from which a restarted daemon learns who is using the volume.
   public func mark(_ cell: inout CellConfiguration) { cell.labels[Self.label] = "\(kind)/\(name)" }
 }
+
+extension Metadata {
+  /// The annotation of a volume that lists the pods and deployments that have written to it, each as `NAME=REPLICAS`
+  /// with its number of replicas when it first did. The daemon maintains it.
+  public static let volumeWritersAnnotation = "aether/writers"
+}

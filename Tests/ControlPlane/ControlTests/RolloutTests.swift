@@ -15,6 +15,9 @@ import Testing
     var now = Timestamp(milliseconds: 0)
     var commandCount = 0
     var cell: JSON?
+    var preparation: PreparationState?
+    /// What the preparation of a revision results in.
+    var preparationOutcome = PreparationState.Outcome.passed
 
     var readyCount: Int { replicas.count { $0.replica.readySince != nil && !$0.replica.isDeleting } }
 
@@ -36,8 +39,10 @@ import Testing
         if replicas[index].word != "bad" { replicas[index].replica.readySince = now }
       }
       var core = core ?? DeploymentCore(resource: resource)
-      let observation = DeploymentObservation(
+      var observation = DeploymentObservation(
         workload: "web", key: resource.key, revision: 0, replicas: replicas.map(\.replica))
+      preparation?.outcome = preparationOutcome
+      observation.preparation = preparation
       let plan = core.plan(
         WorkloadView(resource: resource, now: now, observation: observation, children: [], values: [:]))
       (self.core, resource.status) = (core, .object(plan.status))
@@ -54,6 +59,8 @@ import Testing
           replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
       case .start: Issue.record("only replicas with an image are started again")
+      case .prepare(let request): preparation = PreparationState(revision: request.revision)
+      case .moveToTrash: Issue.record("nothing is deleted")
       case .grow: Issue.record("only replicas with volumes grow them")
       case .remove(let leaving), .stop(let leaving):
         for index in replicas.indices where leaving.contains(where: { $0.key == replicas[index].replica.key }) {
@@ -161,6 +168,48 @@ import Testing
     }
     world.step { _ in 1 }
     #expect(world.replicas[0].replica.isDeleting)
+  }
+
+  @Test func noReplicaStopsBeforeThePreparationHasPassed() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    world.preparationOutcome = .running
+    world.declare("second", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(world.resource.status["reason"] == "Preparing")
+    world.preparationOutcome = .failed("the registry is down")
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(world.resource.status["reason"] == "RolledBack")
+    #expect(world.replicas.map(\.word) == ["first"] && world.readyCount == 1)
+    world.preparationOutcome = .passed
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(world.replicas.map(\.word) == ["second"] && world.resource.phase == "Running")
+  }
+
+  @Test func aPreparationThatHangsIsGivenUp() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    world.preparationOutcome = .running
+    world.declare("second", replicas: 1, surge: 0)
+    for _ in 0..<70 { world.step { _ in 0 } }
+    world.preparationOutcome = .passed
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(world.resource.status["reason"] == "RolledBack")
+    #expect(world.replicas.map(\.word) == ["first"] && world.readyCount == 1)
+  }
+
+  @Test func aFailedPreparationRollsBackTheRolloutThatItInterrupted() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    world.declare("bad", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    world.preparationOutcome = .failed("the registry is down")
+    world.declare("third", replicas: 1, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(world.replicas.map(\.word) == ["first"] && world.readyCount == 1)
   }
 
   @Test(arguments: SimulationTests.seeds)

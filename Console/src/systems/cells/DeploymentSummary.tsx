@@ -23,7 +23,7 @@ export default function DeploymentSummary({ resource }: ResourceProps) {
           empty={empty}
         />
       </Section>
-      <History resource={resource} templated={(field) => field === "cell" || field === "process"} />
+      <History resource={resource} templated={(field) => ["cell", "process", "replicaVolumes"].includes(field)} />
       <Environment spec={specOf<{ cell: CellSpec }>(resource).cell ?? {}} />
     </>
   );

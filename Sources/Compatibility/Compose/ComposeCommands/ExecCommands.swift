@@ -137,7 +137,7 @@ enum ExecCommands {
     }
     let root = V1.Cell.Spec.Root(
       image: container.image, pull: container.pull, mode: container.readOnly == true ? .readOnly : nil)
-    let cell = V1.Cell.Spec(spec.without(.replicas, .rollout, .containers, .services).json).with([
+    let cell = V1.Cell.Spec(spec.without(.replicas, .shareVolumes, .rollout, .containers, .services).json).with([
       .autoRemove: true, .root: root.json, .mounts: mounts.json, .devices: container[.devices], .network: network?.json,
       .container: true, .hasInit: container[.hasInit], .noNewPrivileges: container[.noNewPrivileges],
       .privileged: container[.privileged], .strictReadOnly: container[.strictReadOnly],

@@ -67,6 +67,7 @@ struct PodUpdate: Sendable {
   private func scale(_ before: Pod, isStopped: Bool, isDryRun: Bool) async throws -> V1.ApplyResults.Result {
     var pod = Fetched<V1.Pod>(answer: before.resource.untyped.without(.status))
     pod.spec[.replicas] = workload.spec[.replicas]
+    pod.spec.shareVolumes = workload.spec.shareVolumes
     pod.spec.stopped = isStopped ? true : nil
     let path = Application.path(V1.Pod.kind, name) + (isDryRun ? "?dryRun=true" : "")
     let after = V1.Resource(try await application.call("PUT", path, body: pod.untyped.json))

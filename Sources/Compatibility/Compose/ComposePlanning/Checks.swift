@@ -51,6 +51,9 @@ extension Translation {
           workload.services[0].value.place, "\(present.identity) does not belong to this project; \(renameAdvice)")
       }
       run.workloads[workload.name] = try await validate(workload.resources, api, place: workload.place)
+      if let warning = run.workloads[workload.name]?.last?.warning {
+        findings.warn(workload.place(of: "spec.mounts"), warning)
+      }
     }
     return run
   }

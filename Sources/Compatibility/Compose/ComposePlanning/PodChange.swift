@@ -34,7 +34,8 @@ package enum PodChange: Sendable {
     let updatesAnnotation = Metadata.imageUpdatesAnnotation
     let rollsImagesOut = before.resource.annotation(updatesAnnotation) != after.annotation(updatesAnnotation)
     // These fields are not part of a revision.
-    let hasNewTemplate = old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped)
+    let keptFields: [V1.Pod.Spec.Field] = [.replicas, .shareVolumes, .rollout, .stopped]
+    let hasNewTemplate = old.without(keptFields) != new.without(keptFields)
     if rollsImagesOut || hasNewTemplate {
       self = .updated
     } else if recreates || hasNewValues || hasNewImages || before.resource.status.reason == "RolledBack" {

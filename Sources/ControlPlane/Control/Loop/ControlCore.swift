@@ -424,6 +424,11 @@ public struct ControlCore: Sendable {
       entry.core = core
       entry.summary = core.summary
     }
+    if let (reason, message) = plan.warning {
+      effects.append(
+        .record(
+          EventRecord(at: now, key: resource.key, workload: uid, isWarning: true, reason: reason, message: message)))
+    }
     var wakes = [plan.wakeAt]
     if let command = plan.command {
       wakes.append(entry.issue(command, listing.number, now, &effects))

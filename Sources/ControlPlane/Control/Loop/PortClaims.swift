@@ -18,6 +18,11 @@ public struct PortClaim: Sendable, Equatable {
 public struct PortHolder: Sendable, Equatable {
   public var port: HostPort
   public var key: ResourceKey?
+
+  public init(port: HostPort, key: ResourceKey?) {
+    self.port = port
+    self.key = key
+  }
 }
 
 /// The ports that workloads have declared. A port belongs to the workload that declared it first, even while that does

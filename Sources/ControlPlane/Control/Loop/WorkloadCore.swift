@@ -91,6 +91,8 @@ public struct Plan {
   public var wantsDeletion = false
   /// The status is about to change anyway; it is reported only if it lasts.
   public var isTransient = false
+  /// A warning for the resource's events. A core sets it in one plan only.
+  public var warning: (reason: String, message: String)?
 
   public init() {}
 

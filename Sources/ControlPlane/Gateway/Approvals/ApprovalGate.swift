@@ -206,6 +206,13 @@ final class ApprovalGate: Sendable {
     return byApprover
   }
 
+  /// Returns the approvers that must agree to a command in a resource.
+  func approvers(toAccess key: ResourceKey) async throws -> [String] {
+    guard hasApprovals(key.owner) else { return [] }
+    var guarded = makeGuardedSecrets()
+    return try await guarded.approvals(around: lookup.root(of: key), isAccess: true).map(\.approval)
+  }
+
   /// Returns the first approval that changing a secret or config needs.
   func approval(toChangeValue key: ResourceKey) async throws -> RequiredApproval? {
     var guarded = makeGuardedSecrets()

@@ -69,6 +69,16 @@ final class BatchAdmission: Sendable {
     return (resources, order)
   }
 
+  /// Returns the warnings of the services about the admitted resources of one request.
+  func warnings(about resources: [Resource]) async throws -> [ResourceKey: String] {
+    let batch = Dictionary(resources.map { ($0.key, $0) }) { first, _ in first }
+    var warnings: [ResourceKey: String] = [:]
+    for resource in resources {
+      warnings[resource.key] = try await services.defining(resource.kind)?.warning(about: resource, among: batch)
+    }
+    return warnings
+  }
+
   /// Returns the indices of the documents, ordered so that every resource comes after those that it is inside of.
   private func writeOrder(of documents: [JSON]) -> [Int] {
     func hasParentKind(_ index: Int) -> Bool {

@@ -59,17 +59,23 @@ final class ResourceAdmission: Sendable {
     _ declared: Resource, _ kind: KindDefinition, previous: Resource?, among batch: [ResourceKey: Resource] = [:],
     by caller: Caller
   ) async throws -> Resource {
-    let resource = keepingDaemonFields(declared, previous: previous)
+    var resource = keepingDaemonFields(declared, previous: previous)
     try kind.check(resource, previous: previous)
     try quotas.requireDeclaredLimits(resource, kind)
     if previous == nil, kind.hasData(resource) { try await quotas.requireDiskRoom(for: resource.metadata.owner) }
     try await approvals.validateApprover(of: resource, kind, previous: previous, by: caller)
-    try await validateParent(of: resource, kind, among: batch)
+    let parent = try await requireParent(of: resource, kind, among: batch)
+    if let parent, parent.kind != kind.parentKind, let rule = kind.otherParents {
+      resource = try rule.bind(resource, parent)
+    } else if let parent {
+      try kind.validateInParent?(resource.spec, parent.spec)
+    }
     try await validatePeers(of: resource, kind, among: batch)
     try specAuthorizer.authorize(resource, kind, previous: previous, by: caller)
-    if kind.parentKind != nil, let parent = kind.container(of: resource.key), previous?.spec != resource.spec {
-      try await specAuthorizer.requireFormerRights(toEnter: parent, by: caller)
+    if let parent, previous?.spec != resource.spec {
+      try await specAuthorizer.requireFormerRights(toEnter: parent.key, by: caller)
     }
+    try await services.defining(resource.kind)?.validate(resource, previous: previous, among: batch)
     let withApproval = try await approvals.inheritingApproval(resource, previous: previous)
     var admitted = try await admitByService(withApproval, previous: previous)
     // What the service has added to the spec needs the same permissions as what the caller has declared.
@@ -97,18 +103,21 @@ final class ResourceAdmission: Sendable {
     return resource
   }
 
-  /// Refuses a resource whose parent is missing, is being deleted, or does not allow its spec.
-  private func validateParent(of resource: Resource, _ kind: KindDefinition, among batch: [ResourceKey: Resource])
-    async throws
+  /// Returns the parent of a resource, or `nil` if its kind has none. It throws if the parent is missing or being deleted.
+  private func requireParent(of resource: Resource, _ kind: KindDefinition, among batch: [ResourceKey: Resource])
+    async throws -> Resource?
   {
-    guard kind.parentKind != nil, let key = kind.container(of: resource.key) else { return }
-    guard let parent = try await find(key, preferring: batch) else {
-      throw APIError(
-        .failedPrecondition, "\(key.kind) \"\(key.name)\" does not exist; declare it first or in the same request",
-        field: "metadata.name")
+    guard kind.parentKind != nil, let key = kind.container(of: resource.key) else { return nil }
+    for candidate in [key] + (kind.otherParents?.candidates(resource.key) ?? []) {
+      guard let parent = try await find(candidate, preferring: batch) else { continue }
+      if parent.isDeleting { throw StoreError.deleting(candidate) }
+      return parent
     }
-    if parent.isDeleting { throw StoreError.deleting(key) }
-    try kind.validateInParent?(resource.spec, parent.spec)
+    let others = kind.otherParents.map { ", nor does \($0.summary) of that name" } ?? ""
+    throw APIError(
+      .failedPrecondition,
+      "\(key.kind) \"\(key.name)\" does not exist\(others); declare it first or in the same request",
+      field: "metadata.name")
   }
 
   /// Validates the rules between resources of one kind, over all that this one refers to directly or indirectly.

@@ -84,7 +84,7 @@ final class ResourceDeleter: Sendable {
   private func ownWrites(toDelete key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool)
     async throws -> [Write]
   {
-    guard purges, var marked = try await store.find(key), kind.hasData(marked) else {
+    guard purges, var marked = try await store.find(key), kind.hasData(marked) || kind.trashKeepsDefinition else {
       return [.delete(key, expected: expected)]
     }
     marked.metadata.skipsTrash = true

@@ -30,6 +30,8 @@ final class ResourceRestorer: Sendable {
 
   /// Stores the original resource under a name, which may be a new one.
   ///
+  /// A resource of a kind with ``KindDefinition/trashKeepsDefinition`` keeps its status, which says where its data is.
+  ///
   /// - Parameter node: the node that has the data, or `nil` outside a cluster.
   func redeclare(_ original: Resource, as name: String, on node: String?, by caller: Caller) async throws -> Resource {
     let kind = try kinds.require(original.kind)
@@ -37,8 +39,10 @@ final class ResourceRestorer: Sendable {
     resource.metadata.name = name
     resource.metadata.deletedAt = nil
     resource.metadata.finalizers = kind.finalizers
-    resource.metadata.node = node
-    resource.status = .object([DataLocation.statusField: DataLocation(placing: resource.metadata).json])
+    if !kind.trashKeepsDefinition {
+      resource.metadata.node = node
+      resource.status = .object([DataLocation.statusField: DataLocation(placing: resource.metadata).json])
+    }
 
     try authorizer.authorize(.apply, kind: kind.kind, name: name, by: caller)
     if resource.key != original.key {
@@ -46,7 +50,9 @@ final class ResourceRestorer: Sendable {
       try authorizer.authorize(.exec, kind: kind.kind, name: original.metadata.name, by: caller)
     }
     try kind.check(resource, previous: nil)
-    guard kind.hasData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
+    guard kind.hasData(resource) || kind.trashKeepsDefinition else {
+      throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data")
+    }
     try quotas.requireDeclaredLimits(resource, kind)
     try specAuthorizer.authorize(resource, kind, previous: nil, by: caller)
     resource.metadata.pathLimit = pathLimiter.limit(

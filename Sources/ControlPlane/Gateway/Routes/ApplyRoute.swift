@@ -51,6 +51,7 @@ struct ApplyRoute: Sendable {
     let effects = try await Share.work(on: requestBytes) {
       try await preview.effects(of: resources, without: prunedKeys, isDryRun: isDryRun, by: caller)
     }
+    let warnings = try await admission.warnings(about: resources)
 
     let outcomes: [WriteOutcome]
     if isDryRun {
@@ -70,6 +71,7 @@ struct ApplyRoute: Sendable {
         result.action = outcomes[position].action.rawValue
         result.resource = V1.Resource((outcomes[position].resource ?? resources[position]).json)
         if let notice = notices[resources[position].key] { result.notice = notice }
+        result.warning = warnings[resources[position].key]
         results[index] = result.json
       }
       let answer: JSON = ["results": .array(results)]

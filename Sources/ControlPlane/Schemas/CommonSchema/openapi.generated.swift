@@ -551,20 +551,23 @@ extension V1 {
     public struct Result: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(action: String, notice: String? = nil, planned: String? = nil, changes: [V1.ApplyResults.Result.Change]? = nil, restarts: [V1.Reference]? = nil, usedBy: [V1.Reference]? = nil, resource: V1.Resource) {
+      public init(action: String, notice: String? = nil, warning: String? = nil, planned: String? = nil, changes: [V1.ApplyResults.Result.Change]? = nil, restarts: [V1.Reference]? = nil, usedBy: [V1.Reference]? = nil, resource: V1.Resource) {
         object = [:]
         object.add("action", action)
         object.add("notice", notice)
+        object.add("warning", warning)
         object.add("planned", planned)
         object.add("changes", changes)
         object.add("restarts", restarts)
         object.add("usedBy", usedBy)
         object.add("resource", resource)
       }
-      public enum Field: String, CaseIterable, Sendable { case action, notice, planned, changes, restarts, usedBy, resource }
+      public enum Field: String, CaseIterable, Sendable { case action, notice, warning, planned, changes, restarts, usedBy, resource }
       public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
       /// With dryRun: the effect of the change on the running workload. Otherwise: what became of the caller's changes of it that waited for approval
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// A risk of the resource as it is declared
+      public var warning: String? { get { object.value("warning") } set { object.set("warning", newValue) } }
       /// With dryRun: the action that a real apply would take
       public var planned: String? { get { object.value("planned") } set { object.set("planned", newValue) } }
       /// With dryRun, for callers who may read the resource. Values of secrets are left out.

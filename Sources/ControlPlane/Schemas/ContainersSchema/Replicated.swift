@@ -7,6 +7,7 @@ public protocol ReplicatedSpec: Fields {
   var replicas: Int64 { get }
   var everyNode: Bool? { get }
   var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { get }
+  var shareVolumes: Bool? { get }
   var stopped: Bool? { get }
   var rollout: V1.Deployment.Spec.Rollout { get }
 }
@@ -21,6 +22,7 @@ public protocol ReplicatedStatus: Fields {
   var ports: [V1.PortClaim] { get }
   var history: [V1.Revision] { get }
   var templates: Members<JSON> { get }
+  var restoredFiles: [V1.RestoredFiles] { get }
 }
 
 extension V1.Deployment.Spec: ReplicatedSpec {}

@@ -511,7 +511,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Cell.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, readyAt: Timestamp? = nil, addresses: [String]? = nil, processes: V1.Cell.Status.Processes? = nil, backups: [String]? = nil, layer: String? = nil, ports: [V1.PortClaim]? = nil, restarts: Int64? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Cell.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, readyAt: Timestamp? = nil, addresses: [String]? = nil, processes: V1.Cell.Status.Processes? = nil, backups: [String]? = nil, layer: String? = nil, filesLostAt: Timestamp? = nil, ports: [V1.PortClaim]? = nil, restarts: Int64? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -529,10 +529,11 @@ extension V1 {
         object.add("processes", processes)
         object.add("backups", backups)
         object.add("layer", layer)
+        object.add("filesLostAt", filesLostAt)
         object.add("ports", ports)
         object.add("restarts", restarts)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, readyAt, addresses, processes, backups, layer, ports, restarts }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, readyAt, addresses, processes, backups, layer, filesLostAt, ports, restarts }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -559,6 +560,8 @@ extension V1 {
       public var backups: [String] { get { object.value("backups", or: nil) } set { object.set("backups", newValue) } }
       /// Set while the cell has files in its writable layer
       public var layer: String? { get { object.value("layer") } set { object.set("layer", newValue) } }
+      /// When a replica's cell last started without the files that it had written over its image
+      public var filesLostAt: Timestamp? { get { object.value("filesLostAt") } set { object.set("filesLostAt", newValue) } }
       public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
       /// Total restarts of all processes in the cell
       public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }

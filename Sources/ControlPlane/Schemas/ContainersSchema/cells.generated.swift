@@ -83,7 +83,7 @@ extension V1 {
   public struct Revision: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil, imagesResolvedAt: Timestamp? = nil, containers: Bool? = nil) {
+    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil, imagesResolvedAt: Timestamp? = nil, containers: Bool? = nil, images: Members<String>? = nil, preparation: V1.Revision.Preparation? = nil) {
       object = [:]
       object.add("revision", revision)
       object.add("createdAt", createdAt)
@@ -94,8 +94,10 @@ extension V1 {
       object.add("message", message)
       object.add("imagesResolvedAt", imagesResolvedAt)
       object.add("containers", containers)
+      object.add("images", images)
+      object.add("preparation", preparation)
     }
-    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message, imagesResolvedAt, containers }
+    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message, imagesResolvedAt, containers, images, preparation }
     public var revision: Int64 { get { object.value("revision", or: nil) } set { object.set("revision", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
@@ -110,12 +112,42 @@ extension V1 {
     public var imagesResolvedAt: Timestamp? { get { object.value("imagesResolvedAt") } set { object.set("imagesResolvedAt", newValue) } }
     /// Whether a pod's cells with images get spec.container. Absent for templates from versions without that field
     public var containers: Bool? { get { object.value("containers") } set { object.set("containers", newValue) } }
+    /// The digests of its images, by the names in its template
+    public var images: Members<String> { get { object.value("images", or: nil) } set { object.set("images", newValue) } }
+    /// Set until its images are pulled, and its secrets, volumes and ports are checked
+    public var preparation: V1.Revision.Preparation? { get { object.value("preparation") } set { object.set("preparation", newValue) } }
     public enum Outcome: String, StringEnum {
       case rollingOut = "RollingOut"
       case complete = "Complete"
       case rolledBack = "RolledBack"
       case superseded = "Superseded"
     }
+    public enum Preparation: String, StringEnum {
+      case pending = "Pending"
+      case abandoned = "Abandoned"
+    }
+  }
+  /// The writable layer of a container, which a restored pod or deployment takes from the trash
+  public struct RestoredFiles: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(id: String, replica: Int64, container: String, image: String, node: String? = nil) {
+      object = [:]
+      object.add("id", id)
+      object.add("replica", replica)
+      object.add("container", container)
+      object.add("image", image)
+      object.add("node", node)
+    }
+    public enum Field: String, CaseIterable, Sendable { case id, replica, container, image, node }
+    /// The item in the trash
+    public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+    /// The number of the replica
+    public var replica: Int64 { get { object.value("replica", or: nil) } set { object.set("replica", newValue) } }
+    /// Empty for a deployment
+    public var container: String { get { object.value("container", or: nil) } set { object.set("container", newValue) } }
+    public var image: String { get { object.value("image", or: nil) } set { object.set("image", newValue) } }
+    public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
   }
   /// A line of GET /v1/events
   public struct ProcessEvent: Fields {

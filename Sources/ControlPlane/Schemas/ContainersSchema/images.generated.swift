@@ -147,16 +147,19 @@ extension V1 {
   public struct ImagePrune: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(images: Int64, layers: Int64, bytes: Int64) {
+    public init(images: Int64, layers: Int64, bytes: Int64, keptByTrash: Int64? = nil) {
       object = [:]
       object.add("images", images)
       object.add("layers", layers)
       object.add("bytes", bytes)
+      object.add("keptByTrash", keptByTrash)
     }
-    public enum Field: String, CaseIterable, Sendable { case images, layers, bytes }
+    public enum Field: String, CaseIterable, Sendable { case images, layers, bytes, keptByTrash }
     public var images: Int64 { get { object.value("images", or: nil) } set { object.set("images", newValue) } }
     public var layers: Int64 { get { object.value("layers", or: nil) } set { object.set("layers", newValue) } }
     public var bytes: Int64 { get { object.value("bytes", or: nil) } set { object.set("bytes", newValue) } }
+    /// Untagged images that stay only because files of containers in the trash need them
+    public var keptByTrash: Int64 { get { object.value("keptByTrash", or: 0) } set { object.set("keptByTrash", newValue) } }
   }
   /// A line of POST /v1/image-pulls or /v1/image-pushes
   public struct PullProgress: Fields {

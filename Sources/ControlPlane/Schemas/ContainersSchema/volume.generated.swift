@@ -6,7 +6,7 @@ import Model
 
 extension V1 {
   public enum Volume: ResourceKind {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Volume","title":"Volume","description":"A directory that outlives the cells that mount it.","type":"object","additionalProperties":false,"properties":{"size":{"description":"Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory.","type":["string","integer"],"format":"bytes"},"shared":{"description":"Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes that were created before this field existed are shared unless it is false.","type":"boolean"}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Volume","title":"Volume","description":"A directory that outlives the cells that mount it.","type":"object","additionalProperties":false,"properties":{"size":{"description":"Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory.","type":["string","integer"],"format":"bytes"},"shared":{"description":"Whether several workloads, or several replicas of one, may mount it for writing at once. Otherwise a second workload waits. On a volume of a Compose project, it does not cover replicas. Volumes that were created before this field existed are shared unless it is false.","type":"boolean"}}}"##)
     /// A directory that outlives the cells that mount it.
     public struct Spec: Fields {
       public var object: JSONObject
@@ -19,7 +19,7 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case size, shared }
       /// Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory. In bytes.
       public var size: Int64? { object.quantity("size", .bytes) }
-      /// Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes that were created before this field existed are shared unless it is false.
+      /// Whether several workloads, or several replicas of one, may mount it for writing at once. Otherwise a second workload waits. On a volume of a Compose project, it does not cover replicas. Volumes that were created before this field existed are shared unless it is false.
       public var shared: Bool? { get { object.value("shared") } set { object.set("shared", newValue) } }
     }
     public static let kind = "Volume"

@@ -20,24 +20,27 @@ extension V1 {
     public struct Item: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(id: String, kind: String, name: String, owner: String, node: String? = nil, bytes: Int64, deletedAt: Timestamp, expiresAt: Timestamp) {
+      public init(id: String, kind: String, name: String, owner: String, node: String? = nil, origin: String? = nil, bytes: Int64, deletedAt: Timestamp, expiresAt: Timestamp) {
         object = [:]
         object.add("id", id)
         object.add("kind", kind)
         object.add("name", name)
         object.add("owner", owner)
         object.add("node", node)
+        object.add("origin", origin)
         object.add("bytes", bytes)
         object.add("deletedAt", deletedAt)
         object.add("expiresAt", expiresAt)
       }
-      public enum Field: String, CaseIterable, Sendable { case id, kind, name, owner, node, bytes, deletedAt, expiresAt }
+      public enum Field: String, CaseIterable, Sendable { case id, kind, name, owner, node, origin, bytes, deletedAt, expiresAt }
       /// The uid of the resource
       public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
       public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
       public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
+      /// For the files of a container: the uid of the cell that wrote them
+      public var origin: String? { get { object.value("origin") } set { object.set("origin", newValue) } }
       public var bytes: Int64 { get { object.value("bytes", or: nil) } set { object.set("bytes", newValue) } }
       public var deletedAt: Timestamp { get { object.value("deletedAt", or: nil) } set { object.set("deletedAt", newValue) } }
       public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }

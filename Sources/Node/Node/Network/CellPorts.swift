@@ -27,6 +27,12 @@ extension PublishedPort {
     try BoundSocket.open(transport == .udp ? SOCK_DGRAM : SOCK_STREAM, hostAddress, hostPort).0
   }
 
+  /// Throws if the node cannot publish the port now, because it is reserved or a program listens on it.
+  public func requireAvailable() throws(NodeError) {
+    if let reservation { throw .invalid(field: "ports.hostPort", message: reservation) }
+    close(try bind())
+  }
+
   fileprivate func bound(to socket: Int32) -> PublishedPort {
     var port = self
     port.hostPort = BoundSocket.localPort(socket) ?? hostPort

@@ -244,7 +244,9 @@ def images_are_pinned_until_up_or_apply(node):
     until(lambda: version("fixed") == "2")
     node.sh("aether restart my-app-a")
     same(version("my-app-a/v3-1/a"), "2")
-    until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
+    # The previous revision keeps its image until another one takes its place.
+    node.sh("aether rollout status my-app-a; aether image prune")
+    same(len(json.loads(node.sh("aether image list -o json"))["items"]), 2)
 
     def revision():
         return node.get("pod my-app-a")["status"]["revision"]
@@ -257,6 +259,7 @@ def images_are_pinned_until_up_or_apply(node):
     same(revision(), 3)
     same(node.sh("aether apply -f pod.yaml; aether apply -f pod.yaml --wait"), "pod my-app-a updated\npod my-app-a unchanged")
     same((revision(), node.sh("aether exec my-app-a -- cat /version")), (4, "3"))
+    until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 2)
 
     # Going back from an update that is stuck takes the new image, in one rollout.
     first = """services:

@@ -14,9 +14,6 @@ enum RolloutCommands {
   private static let operand = Operand(
     "NAME", "a deployment or pod, such as web", completion: .dynamic("workloads:scale"))
 
-  /// The fields of a specification that stay when it returns to an earlier revision.
-  private static let keptFields = [V1.Deployment.Spec.Field.replicas, .everyNode, .stopped, .rollout].map(\.rawValue)
-
   /// Returns the deployment or pod that the operand names, and the client that found it.
   private static func target(_ arguments: ParsedArguments) async throws -> (V1.WorkloadPart, APIClient) {
     let client = try APIClient(arguments)
@@ -47,11 +44,12 @@ enum RolloutCommands {
     arguments in
     let (target, client) = try await Self.target(arguments)
     let status = try await client.resource(target.path).replicatedStatus
-    var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
+    var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE", "IMAGES"])
     for revision in status.history {
       table.add([
         "\(revision.revision)\(revision.revision == status.revision ? " (current)" : "")", "\(revision.createdAt)",
         "\(revision.outcome)", Readable.whole(revision.cause + (revision.message.map { "; " + $0 } ?? "")),
+        Readable.line(revision.images.map(title).joined(separator: ", ")),
       ])
     }
     try Output.write(
@@ -60,8 +58,13 @@ enum RolloutCommands {
     return 0
   }
 
+  /// Returns the name of an image with the start of its digest, such as `web:1.4 (sha256:0123456789ab)`.
+  private static func title(ofImage image: (name: String, value: String)) -> String {
+    "\(image.name.prefix { $0 != "@" }) (\(image.value.prefix("sha256:".count + 12)))"
+  }
+
   private static let undo = Command(
-    "undo", "Roll back to an earlier revision",
+    "undo", "Roll back to an earlier revision, with its images",
     discussion:
       "Secrets and configs keep their current values. Applying the manifest again overrides the rollback.",
     options: [.value("to", nil, "REVISION", "Revision to roll back to [default: the latest complete one that differs]")]
@@ -69,36 +72,15 @@ enum RolloutCommands {
   ) { arguments in
     let deadline = try Waiting.deadline(arguments)
     let (target, client) = try await Self.target(arguments)
-    var resource = try await client.resource(target.path)
-    let current = resource.spec.objectValue ?? [:]
-    let revisions = resource.replicatedStatus.history.map { revision in
-      (
-        number: "\(revision.revision)", isComplete: revision.outcome == .complete,
-        template: resource.replicatedStatus.templates[revision.template] ?? [:]
-      )
+    let number = try arguments.value("to").map { text in
+      guard let number = Int64(text) else {
+        throw UsageError("--to is \"\(text)\"; accepted: a revision such as 3", path: arguments.path)
+      }
+      return number
     }
-    var declared = current
-    for field in keptFields { declared[field] = nil }
-    if let spec = Fetched<V1.Deployment>(resource)?.spec {
-      declared = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).object
-      declared["replicaVolumes"] = spec[.replicaVolumes]
-    }
-    let wanted = arguments.value("to")
-    let chosen = revisions.last { revision in
-      wanted.map { $0 == revision.number }
-        ?? (revision.isComplete && revision.template.bytes(.canonical) != JSON.object(declared).bytes(.canonical))
-    }
-    guard let chosen else {
-      throw APIError(
-        .notFound,
-        "\(target) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
-          + "; it has \(revisions.map(\.number).joined(separator: ", "))")
-    }
-    var restored = chosen.template.objectValue ?? [:]
-    for field in keptFields { restored[field] = current[field] }
-    resource.spec = .object(restored)
-    _ = try await client.call("PUT", target.path, body: resource.without(.status).json)
-    try Output.write("\(target) returns to revision \(chosen.number)\n")
+    let undo = try RevisionUndo(Resource(json: await client.call("GET", target.path)), to: number)
+    _ = try await client.call("PUT", target.path, body: undo.resource.json.with(["status": .none]))
+    try Output.write("\(target) returns to revision \(undo.revision)\n")
     if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
     return 0
   }

@@ -15,8 +15,10 @@ enum ScaleCommand {
         aether scale web 3
         aether scale pod shop --replicas 0
       """,
-    options: [.value("replicas", nil, "COUNT", "Number of replicas, instead of COUNT"), .json]
-      + ControlCommands.waitOptions,
+    options: [
+      .value("replicas", nil, "COUNT", "Number of replicas, instead of COUNT"),
+      .flag("share-volumes", nil, "Let the replicas write to the same volumes at once; this destroys a database"), .json,
+    ] + ControlCommands.waitOptions,
     operands: [
       Operand("NAME", "NAME or KIND/NAME", completion: .dynamic("workloads:scale")),
       Operand("COUNT", "number of replicas", .any),
@@ -35,7 +37,10 @@ enum ScaleCommand {
     let deadline = try Waiting.deadline(arguments)
     let client = try APIClient(arguments)
     let target = try await client.part(of: name, for: .scale)
-    _ = try await client.call("POST", target.route, body: ["replicas": .integer(count)])
+    var body: JSONObject = ["replicas": .integer(count)]
+    if arguments.flag("share-volumes") { body["shareVolumes"] = true }
+    let scaled = V1.Resource(try await client.call("POST", target.route, body: .object(body)))
+    if let warning = scaled.commonStatus.notice { Output.error("warning: " + warning) }
     let waits = !arguments.flag("no-wait")
     if waits { try await RolloutCommands.follow(target, after: nil, client, deadline) }
     try await ControlCommands.report(target, waits ? "scaled to \(count)" : "is scaling to \(count)", arguments, client)

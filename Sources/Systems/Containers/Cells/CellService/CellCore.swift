@@ -28,6 +28,8 @@ struct CellCore: WorkloadCore {
   private var place = PlaceInPod()
   /// The node and the fingerprint with which it has written over its image.
   private var layer: String?
+  /// When the cell of a replica last started without the files that it had written over its image.
+  private var filesLostAt: Timestamp?
   /// By its own specification, or that of a cell around it.
   private var isStopped = false
   /// Its own as a pod, and that of the pod around it. See ``WorkloadSummary/hostAddress``.
@@ -43,6 +45,7 @@ struct CellCore: WorkloadCore {
     let cell = Typed<V1.Cell>(expecting: resource)
     ports = CellPortRecord(cell.status.ports, createdAt: cell.metadata.createdAt)
     layer = cell.status.layer
+    filesLostAt = cell.status.filesLostAt
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -86,6 +89,7 @@ struct CellCore: WorkloadCore {
     if case .createCell? = view.inFlight as? CellCommand { cell = nil }
     isInside = cell?.host != nil && cell?.host == view.parent?.workload
     noteLoss(cell, view)
+    noteLostFiles(cell, view)
     noteLayer(cell, view)
     noteAddress(cell, view)
     isStopped = declared.spec?.isStopped == true || view.parent?.isStopped == true
@@ -131,6 +135,14 @@ struct CellCore: WorkloadCore {
       return
     }
     if present != earlier, view.children.contains(where: \.isRunning) { hasOldAddress = true }
+  }
+
+  /// Records that a replica's cell starts empty, because its layer is missing or is on the node that it has left.
+  private mutating func noteLostFiles(_ cell: CellObservation?, _ view: WorkloadView) {
+    if let cell, cell.hasLostFiles { filesLostAt = cell.createdAt }
+    guard cell == nil, let layer, let node = view.resource.metadata.node, view.resource.replicated != nil else { return }
+    // A layer from before the host joined a cluster is still on it.
+    if !layer.hasPrefix(node + "/"), !layer.hasPrefix("local/") { filesLostAt = view.now }
   }
 
   private mutating func noteLayer(_ cell: CellObservation?, _ view: WorkloadView) {
@@ -333,7 +345,7 @@ struct CellCore: WorkloadCore {
       processes: .init(
         total: Int64(processes.count), running: Int64(running), summary: counts),
       backups: cell?.isPaused == true && view.inFlight == nil ? declared.spec?.backups(view).nonEmpty : nil,
-      layer: layer, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
+      layer: layer, filesLostAt: filesLostAt, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
     ).object
     return declared.status(
       progress, isReady: hosting == .ready && progress.phase != "Failed" && cell?.notice == nil, view, members: members)

@@ -28,6 +28,8 @@ public struct CellDriver: Driver {
     static let liveFingerprint = "liveFingerprint"
     static let createdAt = "createdAt"
     static let filesVersion = "filesVersion"
+    /// Marks a replica's cell that was created without the writable layer that it had before.
+    static let lostFiles = "lostFiles"
   }
 
   public func perform(_ command: CellCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
@@ -272,6 +274,7 @@ public struct CellDriver: Driver {
       createdAt: labels[Label.createdAt].flatMap(Timestamp.init) ?? Timestamp(milliseconds: 0), notice: status.notice)
     (cell.serving, cell.filesVersion) = (status.serving, labels[Label.filesVersion])
     cell.hasFiles = status.configuration.root.isImage && supplies.layers?.folder(cell.workload).isKept == true
+    cell.hasLostFiles = labels[Label.lostFiles] != nil
     cell.addresses = node.addresses(cell: cell.workload).map(\.description)
     if status.configuration.isPod { cell.hostAddress = node.hostAddress(pod: cell.workload)?.description }
     return cell

@@ -24,6 +24,8 @@ public struct CellObservation: WorkloadObservation, Equatable {
   var filesVersion: String?
   /// What it writes over its image outlasts it.
   var hasFiles = false
+  /// Whether it was created without the writable layer that it had before.
+  var hasLostFiles = false
 
   public init(
     workload: WorkloadID, host: WorkloadID? = nil, fingerprint: Fingerprint, liveFingerprint: Fingerprint?,

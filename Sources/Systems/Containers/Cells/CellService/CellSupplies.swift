@@ -84,6 +84,7 @@ public struct CellSupplies: Sendable {
     {
       throw Self.missingFiles("restart its pod or deployment")
     }
+    if kept == nil, spec.hadFiles == .ofReplica { cell.labels[CellDriver.Label.lostFiles] = "true" }
   }
 
   /// Makes a read-only cell that exists on the node come back with the same image, until its specification changes.

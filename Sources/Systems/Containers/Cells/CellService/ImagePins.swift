@@ -34,6 +34,8 @@ final class ImagePins: Sendable {
 
   func has(_ key: String, of uid: String) -> Bool { keys.withLock { $0[uid]?.contains(key) == true } }
 
+  func keys(of uid: String) -> Set<String> { keys.withLock { $0[uid] ?? [] } }
+
   func digest(_ key: String, of uid: String) -> String? {
     has(key, of: uid) ? images.heldImage(of: holder(key, of: uid)) : nil
   }
@@ -64,7 +66,12 @@ final class ImagePins: Sendable {
 
   /// Releases the pins of deleted resources, and the pins that other resources no longer need, until the task is
   /// cancelled.
-  func follow(_ store: ResourceStore, needs: (Resource, _ key: String) -> Bool = { _, _ in true }) async {
+  ///
+  /// - Parameter onChange: Receives each changed resource before its pins are released.
+  func follow(
+    _ store: ResourceStore, needs: (Resource, _ key: String) -> Bool = { _, _ in true },
+    onChange: (Resource) -> Void = { _ in }
+  ) async {
     await store.follow(ChangeFilter(kind: kind), logger: logger) {
       var gone = keys.withLock { Set($0.keys) }
       if gone.isEmpty { return }
@@ -75,6 +82,7 @@ final class ImagePins: Sendable {
       for uid in gone { release(of: uid) }
     } take: { changes in
       for change in changes {
+        if change.type != .deleted { onChange(change.resource) }
         release(of: change.resource.metadata.uid) { change.type != .deleted && needs(change.resource, $0) }
       }
     }

@@ -109,12 +109,16 @@ public enum ImageCommands {
   }
 
   private static let prune = Command(
-    "prune", "Erase build caches and all users' unused images that are untagged or in the trash", options: [.json]
+    "prune", "Erase build caches and all users' unused images that are untagged or in the trash",
+    discussion: "It keeps the images of the current and the previous revision of each deployment and pod.",
+    options: [.json]
   ) { arguments in
     let answer = V1.ImagePrune(try await APIClient(arguments).call("POST", "/v1/image-prunes"))
-    try Output.write(
-      answer.json, arguments,
-      or: "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n")
+    var text = "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n"
+    if answer.keptByTrash > 0 {
+      text += "\(answer.keptByTrash) kept for the files of containers in the trash; see `aether trash list`\n"
+    }
+    try Output.write(answer.json, arguments, or: text)
     return 0
   }
 }

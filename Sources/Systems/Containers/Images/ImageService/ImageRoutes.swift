@@ -117,10 +117,12 @@ struct ImageRoutes: Sendable {
     }
     do throws(ImageError) {
       let count = try await service.store.prune()
-      return .json([
-        "images": .integer(Int64(count.images)), "layers": .integer(Int64(count.layers)),
-        "bytes": .integer(Int64(count.bytes)),
-      ])
+      let keptByTrash = service.store.images().count(where: service.store.isDeleted)
+      return .json(
+        V1.ImagePrune(
+          images: Int64(count.images), layers: Int64(count.layers), bytes: Int64(count.bytes),
+          keptByTrash: keptByTrash > 0 ? Int64(keptByTrash) : nil
+        ).json)
     } catch { throw APIError(image: error) }
   }
 

@@ -99,7 +99,12 @@ public enum JobCommands {
       }
       // A run that was just created has no log yet.
       try await Waiting.poll(.now + .seconds(arguments.flag("follow") ? 365 * 86_400 : 5)) {
-        let status = try await client.resource(process).commonStatus
+        let status: V1.ResourceStatus
+        do { status = try await client.resource(process).commonStatus } catch let error as APIError
+          where error.code == .notFound && ResourceName.parent(run.process) != ResourceName.parent(name)
+        {
+          throw APIError(.notFound, "the log of run \(run.number) was deleted with the replica that it ran in")
+        }
         let isWaiting = ["", "Pending", "Starting"].contains(status.phase ?? "")
         return (!isWaiting, "run \(run.number) has not started: \(status.message ?? "")")
       }

@@ -14,6 +14,8 @@ struct JobControl: Sendable {
   private static let conflictsMax = 10
   /// How long a restart waits for the current run to stop.
   private static let stopTimeout = Duration.seconds(300)
+  /// How long a requested run waits for a replica to run in.
+  private static let replicaTimeout = Duration.seconds(20)
 
   let gateway: Gateway
   private var writer: JobWriter { JobWriter(gateway: gateway) }
@@ -57,8 +59,21 @@ struct JobControl: Sendable {
     }
   }
 
+  /// Waits for a while if the job's pod or deployment is being started or updated.
+  private func waitForReplica(_ key: ResourceKey) async throws {
+    let store = gateway.store
+    guard let host = try await store.find(V1.Job.self, key).flatMap(JobHost.init) else { return }
+    let changes = ChangeFilter(kind: host.key.kind, owner: host.key.owner, name: host.key.name)
+    try await withTimeout(Self.replicaTimeout) {
+      try await store.wait(on: changes) {
+        if case .notYet = try await host.place(in: store) { false } else { true }
+      }
+    }
+  }
+
   /// Reconciles the job with a request, and returns the updated job.
   private func submit(_ request: JobCore.Request, _ key: ResourceKey) async throws -> Typed<V1.Job> {
+    if request == .run { try await waitForReplica(key) }
     guard let job = try await writer.reconcile(key, request: request).job else { throw StoreError.notFound(key) }
     return job
   }

@@ -13,6 +13,8 @@ struct JobCore: Sendable {
   /// A clock that is set back by less waits for the times that it had reached; by more, it was wrong (as in cron(8)).
   static let clockCorrection = Duration.seconds(3 * 3600)
   private static let messageLengthMax = 500
+  /// The reason and message of a run that has ended with its replica. Unlike a cancelled run, it is retried.
+  private static let interruption = ("Interrupted", "its replica was stopped or replaced")
 
   /// What a user asks for.
   enum Request: Sendable { case run, cancel }
@@ -40,6 +42,8 @@ struct JobCore: Sendable {
   private var conditions: [V1.Condition]
   /// Why the process of the present run has not started, or is out of reach.
   private var obstacle: (reason: String, message: String)?
+  /// Why a run that is due has not started yet.
+  private var postponement: String?
 
   init(_ job: Typed<V1.Job>, _ spec: JobSpec) {
     (self.job, self.spec) = (job, spec)
@@ -58,7 +62,10 @@ struct JobCore: Sendable {
   /// - Parameters:
   ///   - process: that of the last run; `nil` if there is none.
   ///   - number: for a new run.
-  mutating func plan(process: Typed<V1.Process>?, number: Int64, request: Request? = nil, at now: Timestamp) -> Step {
+  ///   - delay: why no run can start at present. A run that is due starts in a later plan.
+  mutating func plan(
+    process: Typed<V1.Process>?, number: Int64, request: Request? = nil, delay: String? = nil, at now: Timestamp
+  ) -> Step {
     // A new or resumed schedule counts from now: it has missed nothing.
     if timing != spec.timing { (timing, handledUntil) = (spec.timing, max(handledUntil, now)) }
     if handledUntil - now > JobCore.clockCorrection { handledUntil = now }
@@ -67,7 +74,10 @@ struct JobCore: Sendable {
     var step = Step()
     if runs.last?.phase == .running { follow(process, &step, at: now) }
     if request == .cancel { cancel(&step) }
-    if runs.last?.phase != .running, let run = nextRun(number, isRequested: request == .run, at: now) {
+    if runs.last?.phase != .running, let delay {
+      var trial = self
+      if trial.nextRun(number, isRequested: false, at: now) != nil { postponement = delay }
+    } else if runs.last?.phase != .running, let run = nextRun(number, isRequested: request == .run, at: now) {
       runs.append(run)
       (step.start, work, obstacle) = (run, spec.work, nil)
     }
@@ -75,9 +85,13 @@ struct JobCore: Sendable {
     step.discard = runs.dropLast(spec.history).filter { $0 != lastFailed }
     runs.removeAll(where: step.discard.contains)
     let limits = runs.last.map { $0.phase == .running && $0.reason == nil ? limit(of: $0)?.at : $0.retryAt }
-    step.wakeAt = [limits ?? nil, nextDue(at: now)].compactMap(\.self).min()
+    // A postponed run waits for a change of its pod, and not for a time.
+    step.wakeAt = postponement == nil ? [limits ?? nil, nextDue(at: now)].compactMap(\.self).min() : nil
     return step
   }
+
+  /// Names the process of the run that was just planned, which starts in a replica.
+  mutating func place(process name: String) { runs[runs.count - 1].process = name }
 
   /// The process of the run that was just planned cannot be declared.
   mutating func refuse(_ message: String, at now: Timestamp) { end("Refused", message, at: now) }
@@ -99,7 +113,7 @@ struct JobCore: Sendable {
     let index = runs.count - 1
     let stopping = runs[index].reason.map { ($0, runs[index].message ?? "") }
     guard let process else {
-      let (reason, message) = stopping ?? ("Cancelled", "its process was deleted")
+      let (reason, message) = stopping ?? (JobHost(job) == nil ? ("Cancelled", "its process was deleted") : Self.interruption)
       return end(reason, message, at: now)
     }
     let status = process.status
@@ -111,7 +125,9 @@ struct JobCore: Sendable {
       runs[index].exitCode = exit?.exitCode
       let own = (exit?.reason.rawValue ?? "Stopped", exit?.message ?? "")
       // It may have ended by itself before the request to stop it, such as while no daemon ran.
-      let (reason, message) = own.0 == "Stopped" ? stopping ?? ("Cancelled", "its process was stopped") : own
+      let isInterrupted = JobHost(job) != nil && process.spec.stopped != true
+      let unrequested = isInterrupted ? Self.interruption : ("Cancelled", "its process was stopped")
+      let (reason, message) = own.0 == "Stopped" ? stopping ?? unrequested : own
       end(reason, message, at: exit?.finishedAt ?? now)
       if stopping?.0 == "Cancelled", runs[index].retryAt != nil { conclude() }
       return
@@ -213,6 +229,7 @@ struct JobCore: Sendable {
   // MARK: Status
 
   private var progress: Progress {
+    if let postponement { return Progress(phase: "Pending", reason: "WaitingForReplica", message: postponement) }
     if let run = runs.last, run.isActive {
       if let obstacle, run.phase == .running {
         return Progress(phase: "Running", reason: obstacle.reason, message: obstacle.message)
@@ -232,7 +249,7 @@ struct JobCore: Sendable {
 
   mutating func status(at now: Timestamp) -> JSON {
     let (progress, next) = (progress, nextDue(at: now))
-    let isHeld = obstacle != nil && runs.last?.phase == .running
+    let isHeld = postponement != nil || (obstacle != nil && runs.last?.phase == .running)
     // Who waits for a job without a schedule waits for its end.
     let isInProgress = spec.schedule == nil && progress.phase == "Running" && !isHeld
     let isReady = progress.phase != "Failed" && !isHeld && !isInProgress

@@ -11,7 +11,7 @@ enum JobKind {
   static func definition(process: KindDefinition) -> KindDefinition {
     var definition = KindDefinition.embedded(
       V1.Job.kind, plural: "jobs", singular: "job", shortNames: [],
-      summary: "A program that runs to completion in a cell, once or on a schedule.",
+      summary: "A program that runs to completion in a cell or a pod's container, once or on a schedule.",
       schema: V1.Job.schema,
       columns: [
         PrinterColumn("NAME", "metadata.name"),
@@ -33,7 +33,11 @@ enum JobKind {
       rights: { process.rights(sampleProcess(of: Typed(expecting: $0)).untyped) },
       consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
     definition.quotaFields = process.quotaFields
+    definition.otherParents = JobHost.parentRule
     definition.validateInParent = { (spec, cell) throws(APIError) in
+      if let field = JobHost.fields.first(where: V1.Job.Spec(spec).has) {
+        throw .invalid("spec.\(field)", "contradicts metadata.name, which is in a cell", accepted: "no value")
+      }
       guard V1.Cell.Spec(cell).autoRemove != true else {
         throw .invalid(
           "metadata.name", "is in a cell that autoRemove deletes after the first run", accepted: "another cell")
@@ -69,10 +73,12 @@ enum JobKind {
   }
 
   /// Approval is asked for when a job is declared, not for each run: so a rule that guards the processes of a job must
-  /// guard the job or its cell as well.
-  static func requireGuard(of process: ResourceKey, on job: ResourceKey, _ policy: ApprovalPolicy) throws(APIError) {
+  /// guard the job or what it runs in as well.
+  static func requireGuard(of process: ResourceKey, on declared: Typed<V1.Job>, _ policy: ApprovalPolicy) throws(APIError) {
+    let job = declared.key
     let cell = ResourceKey(owner: job.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.name) ?? "")
-    guard let approval = policy.approval(of: process), ![job, cell].map(policy.approval).contains(approval) else {
+    let host = JobHost(declared)?.key ?? cell
+    guard let approval = policy.approval(of: process), ![job, host].map(policy.approval).contains(approval) else {
       return
     }
     throw APIError(

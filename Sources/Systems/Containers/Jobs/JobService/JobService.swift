@@ -29,26 +29,42 @@ public final class JobService<Processes: Service>: Service {
   }
   public static var contract: [UInt8] { PackageResources.jobs_yaml }
 
+  private let store: ResourceStore
   private let figures: JobFigures
   private let isRehearsal: Bool
   private let approvals = Mutex(ApprovalPolicy())
 
   public init(_ settings: JobSettings, _ context: ServiceContext) async throws {
+    store = context.store
     figures = JobFigures(context.metrics)
     isRehearsal = context.isRehearsal
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard let job = Typed<V1.Job>(resource) else { return [] }
+    let inHost: [ResourceAccess] = JobHost(job).map { [(.exec, $0.key.kind, $0.key.name)] } ?? []
     // Only a pattern that covers every number matches the star.
-    return [(.apply, V1.Process.kind, Run.key("*", of: resource.key).name)]
+    return inHost + [(.apply, V1.Process.kind, Run.key("*", of: resource.key).name)]
       + Processes.accesses(of: JobKind.sampleProcess(of: job).untyped, previous: nil)
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     try requireOriginal()
-    try JobKind.requireGuard(of: Run.key("1", of: resource.key), on: resource.key, approvals.withLock { $0 })
-    return resource
+    var job = Typed<V1.Job>(expecting: resource)
+    try JobKind.requireGuard(of: Run.key("1", of: job.key), on: job, approvals.withLock { $0 })
+    // A new job gets the approver of its pod. Its manifest does not name that, and must not remove it.
+    if JobHost(job) != nil, job.metadata.approval == nil { job.metadata.approval = previous?.metadata.approval }
+    return job.untyped
+  }
+
+  /// Warns about a job in the cell of one replica, which is deleted with that replica.
+  public func warning(about resource: Resource, among batch: [ResourceKey: Resource]) async throws -> String? {
+    guard let cellKey = store.kinds.container(of: resource.key), let cell = try await store.find(cellKey),
+      let maker = store.kinds.maker(of: cell)
+    else { return nil }
+    let container = cell.metadata.labels["aether/container"].map { "/" + $0 } ?? ""
+    let lasting = "\(maker.name)\(container)/\(ResourceName.leaf(resource.key.name))"
+    return "the next update of \(maker.label) deletes this job with its replica; name it \(lasting) to keep it"
   }
 
   private func requireOriginal() throws(APIError) {
@@ -80,7 +96,10 @@ public final class JobService<Processes: Service>: Service {
         ResourceKey(owner: job.key.owner, kind: V1.Process.kind, name: $0.process)
       }
       if let latest, let process = try await gateway.store.find(latest) { return .one(process) }
-      guard verb != .logs else { throw APIError(.notFound, "job \(job.key.name) has no run yet") }
+      if verb == .logs {
+        let problem = latest == nil ? "has no run yet" : "has no log: the process of its last run does not exist"
+        throw APIError(.notFound, "job \(job.key.name) \(problem)")
+      }
       return .all([])
     }
     return [job]

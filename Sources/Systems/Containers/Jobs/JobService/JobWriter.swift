@@ -39,7 +39,8 @@ struct JobWriter: Sendable {
     let cell = try await store.find(
       ResourceKey(owner: job.metadata.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.metadata.name) ?? ""))
     let now = Timestamp.now()
-    if job.isDeleting || cell?.isDeleting != false {
+    let host = JobHost(job)
+    if job.isDeleting || (host == nil && cell?.isDeleting != false) {
       if request == .run { throw APIError(.failedPrecondition, "job \(job.metadata.name) is being deleted") }
       return (try await remove(job, at: now), nil)
     }
@@ -51,9 +52,19 @@ struct JobWriter: Sendable {
     }
     var core = JobCore(job, spec)
     let last = core.runs.last
+    let place = try await host?.place(in: store)
+    var delay: String?
+    // The key from which the names of new processes are made.
+    var stem = job.key
+    switch place {
+    case .notYet(let message): delay = message
+    case .container(let cell, _): stem.name = "\(cell.key.name)/\(ResourceName.leaf(job.key.name))"
+    case .unavailable, nil: break
+    }
+    if request == .run, let delay { throw APIError(.failedPrecondition, "job \(job.metadata.name) is \(delay); try again") }
     let step = core.plan(
-      process: try await process(of: last, job), number: try await freeNumber(after: last?.number ?? 0, job),
-      request: request, at: now)
+      process: try await process(of: last, job), number: try await freeNumber(after: last?.number ?? 0, stem),
+      request: request, delay: delay, at: now)
     if request == .run, step.start == nil {
       throw APIError(.conflict, "run \(last?.number ?? 0) of job \(job.metadata.name) has not ended")
     }
@@ -62,11 +73,13 @@ struct JobWriter: Sendable {
       process.spec.stopped = true
       writes.append(.update(process.untyped, expected: process.metadata.revision))
     }
-    guard let run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
+    guard var run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
     let refusal: String
     do {
-      let process = try await checked(run.process(of: job), job)
-      return (try await write(job, core.status(at: now), writes + [.create(process)], isLimited: true), step.wakeAt)
+      run.process = Run.key(String(run.number), of: stem).name
+      core.place(process: run.process)
+      let creation = try await creation(of: run.process(of: job), at: place, job)
+      return (try await write(job, core.status(at: now), writes + creation, isLimited: true), step.wakeAt)
     } catch let error as APIError {
       refusal = error.message
     } catch let error as StoreError {
@@ -79,10 +92,40 @@ struct JobWriter: Sendable {
     return (try await write(job, core.status(at: now), writes), now)
   }
 
+  /// Returns the writes that create the process of a run.
+  ///
+  /// - Parameter place: It is `nil` for a job in a cell.
+  private func creation(of process: Typed<V1.Process>, at place: JobHost.Place?, _ job: Typed<V1.Job>) async throws
+    -> [Write]
+  {
+    switch place {
+    case nil: return [.create(try await checked(process, job))]
+    case .notYet(let message), .unavailable(let message): throw APIError(.failedPrecondition, message)
+    case .container(let cell, let main):
+      try await requireAccess(to: cell, job)
+      var inheriting = process
+      inheriting.spec.inherit(from: main.spec)
+      // The replica may be removed at any moment, and would leave the process without a cell.
+      return [.require(cell.key, revision: cell.metadata.revision), .create(try await checked(inheriting, job))]
+    }
+  }
+
+  /// Refuses a run in a pod or deployment that has become guarded or off limits since the job was declared.
+  private func requireAccess(to cell: Typed<V1.Cell>, _ job: Typed<V1.Job>) async throws {
+    guard let host = JobHost(job)?.key else { return }
+    try await gateway.requireOwnersRights(toRun: host)
+    let own = [job.metadata.approval, gateway.configuration.policy.approvals.approval(of: job.key)]
+    for key in [host, cell.key] {
+      guard let approver = try await gateway.approvers(toAccess: key).first(where: { !own.contains($0) }) else { continue }
+      throw APIError(
+        .forbidden, "commands in \(host.label) need the approval of \(approver); give the job that metadata.approval")
+    }
+  }
+
   /// With the checks of every declared process. Rights and approval were checked when the job was declared, so
   /// only rights that its owner has lost since then count.
   private func checked(_ process: Typed<V1.Process>, _ job: Typed<V1.Job>) async throws -> Resource {
-    try JobKind.requireGuard(of: process.key, on: job.key, gateway.configuration.policy.approvals)
+    try JobKind.requireGuard(of: process.key, on: job, gateway.configuration.policy.approvals)
     try await gateway.requireOwnersRights(toRun: job.key)
     let caller = Caller(user: job.metadata.owner, expiresAt: .now(), roles: [Caller.administrator])
     var run = try await gateway.checked([process.untyped.json], by: caller).resources[0]
@@ -132,11 +175,11 @@ struct JobWriter: Sendable {
     return process
   }
 
-  private func freeNumber(after last: Int64, _ job: Typed<V1.Job>) async throws -> Int64 {
+  private func freeNumber(after last: Int64, _ stem: ResourceKey) async throws -> Int64 {
     for number in last + 1...last + JobWriter.takenNamesMax
-    where try await store.find(Run.key(String(number), of: job.key)) == nil {
+    where try await store.find(Run.key(String(number), of: stem)) == nil {
       return number
     }
-    throw APIError(.failedPrecondition, "other processes have the names of the next runs of job \(job.metadata.name)")
+    throw APIError(.failedPrecondition, "other processes have the names of the next runs of job \(stem.name)")
   }
 }

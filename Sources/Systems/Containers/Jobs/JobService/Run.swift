@@ -26,7 +26,8 @@ extension Run {
     ResourceKey(owner: job.owner, kind: V1.Process.kind, name: "\(job.name)-\(suffix)")
   }
 
-  func key(of job: ResourceKey) -> ResourceKey { Run.key(String(number), of: job) }
+  /// Returns the key of this attempt's process.
+  func key(of job: ResourceKey) -> ResourceKey { V1.Process.key(owner: job.owner, name: process) }
 
   /// Returns the process of this attempt, as a client would declare it.
   func process(of job: Typed<V1.Job>) -> Typed<V1.Process> {

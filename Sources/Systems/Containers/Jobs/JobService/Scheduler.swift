@@ -5,7 +5,7 @@ import Logging
 import Model
 import Store
 
-/// Calls ``JobWriter`` for a job when it, one of its processes or its cell has changed, and when its time has come.
+/// Calls ``JobWriter`` for a job when it, one of its processes, or its cell or pod has changed, and when its time has come.
 actor Scheduler {
   private static let retryDelay = Duration.seconds(2)
   /// Jobs that are written at once; their writes share a sync.
@@ -71,11 +71,15 @@ actor Scheduler {
     switch resource.kind {
     case V1.Job.kind: changed.add([key])
     case V1.Process.kind:
+      // A run in a replica does not have the name of its job.
+      if let job = writer.gateway.kinds.maker(of: resource), job.kind == V1.Job.kind { changed.add([job]) }
       // By its name, since its labels may just have been removed.
       guard let dash = key.name.lastIndex(of: "-") else { return }
       let job = ResourceKey(owner: key.owner, kind: V1.Job.kind, name: String(key.name[..<dash]))
       if resource.metadata.labels[Run.label] != nil || wakeAt[job] != nil { changed.add([job]) }
     case V1.Cell.kind where isGone || resource.isDeleting:
+      changed.add(wakeAt.keys.filter { $0.owner == key.owner && $0.name.hasPrefix(key.name + "/") })
+    case V1.Pod.kind, V1.Deployment.kind:
       changed.add(wakeAt.keys.filter { $0.owner == key.owner && $0.name.hasPrefix(key.name + "/") })
     default: break
     }

@@ -50,7 +50,10 @@ public struct VolumeService: Service {
     if volume.spec.size != nil, earlier?.spec.size == nil, let obstacle = SizedDirectory.obstacle {
       throw .invalid("spec.size", "cannot be enforced: \(obstacle)", accepted: "no size")
     }
-    return resource
+    var admitted = resource
+    admitted.metadata.annotations[Metadata.volumeWritersAnnotation] =
+      previous?.metadata.annotations[Metadata.volumeWritersAnnotation]
+    return admitted
   }
 
   public func stop(endsWork: Bool) async {

@@ -92,11 +92,15 @@ public actor Trash {
     context.membership.initialHolds.withLock { $0.merge(found.mapValues { _ in .trash }) { $1 } }
   }
 
-  /// Returns the service whose trash folder holds a resource's data. Images use that of cells, since they are on the
-  /// same disk as the cells' writable layers.
+  /// Returns the service whose trash folder holds a resource's data. Images, pods and deployments use that of cells,
+  /// since they belong with the cells' writable layers.
   private func dataOwner(of resource: Resource) -> (any DataOwner)? {
-    dataOwners[resource.kind == TrashedImages.kind ? V1.Cell.kind : resource.kind]
+    let belongsWithCells = resource.kind == TrashedImages.kind || isDefinition(resource)
+    return dataOwners[belongsWithCells ? V1.Cell.kind : resource.kind]
   }
+
+  /// Returns whether an entry holds only the resource itself, as for a pod.
+  private func isDefinition(_ resource: Resource) -> Bool { kinds[resource.kind]?.trashKeepsDefinition == true }
 
   /// Returns the path of the folder that holds a resource's data while it is in the trash.
   private func folder(of resource: Resource) throws(APIError) -> String {
@@ -148,6 +152,8 @@ public actor Trash {
   /// trash is turned off.
   func moveIn(_ item: TrashItem) async throws {
     guard settings.keep > .zero else { return }
+    // After a crash, a pod is reported again with those of its replicas that are left.
+    if isDefinition(item.resource), entries[item.resource.metadata.uid] != nil { return }
     try writeEntryAndMoveFiles(item)
     await controller?.hold([item.resource.metadata.uid: .trash])
   }
@@ -225,7 +231,8 @@ public actor Trash {
     var entry = TrashEntry(
       resource: item.resource, deletedAt: clock.now(), parts: item.parts.map(TrashEntry.Part.resource), name: item.name)
     if let digest = item.image { try images?.hold(digest, for: entry) }
-    entry.resource.status = [:]
+    entry.origin = item.origin
+    if !isDefinition(item.resource) { entry.resource.status = [:] }
     try Files.makeDirectories(directory, mode: 0o700)
     try Files.replace("\(directory)/\(entry.uid)", with: entry.json.bytes(), mode: 0o600, durable: true)
     entries[entry.uid] = entry
@@ -246,12 +253,13 @@ public actor Trash {
     let wanted = uids.compactMap { entries[$0] }.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }
     let history = clock.snapshot
     return Self.oldestFirst(wanted, history).map { entry, age in
-      [
+      let item: JSON = [
         "id": .string(entry.uid), "kind": .string(entry.resource.kind), "name": .string(entry.resource.metadata.name),
         "owner": .string(entry.resource.metadata.owner), "bytes": .integer(entry.bytes ?? 0),
         "deletedAt": .string(entry.deletedAt.description),
         "expiresAt": .string((history.date + (settings.keep - age)).description),
       ]
+      return item.with(["origin": entry.origin.map(JSON.string)])
     }
   }
 

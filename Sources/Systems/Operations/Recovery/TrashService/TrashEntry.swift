@@ -30,6 +30,8 @@ struct TrashEntry: Sendable {
   var parts: [Part] = []
   /// The name under which the resource is restored, if that is not its own.
   var name: String?
+  /// The uid of the cell that has written the files.
+  var origin: String?
 
   var uid: String { resource.metadata.uid }
   var isImage: Bool { resource.kind == TrashedImages.kind }
@@ -38,7 +40,7 @@ struct TrashEntry: Sendable {
     [
       "format": 1, "resource": resource.json, "deletedAt": .string(deletedAt.description),
       "parts": .array(parts.map(\.json)),
-      "name": name.map(JSON.string) ?? .null,
+      "name": name.map(JSON.string) ?? .null, "origin": origin.map(JSON.string) ?? .null,
     ]
   }
 }
@@ -51,5 +53,6 @@ extension TrashEntry {
     self.init(resource: try Resource(json: resource), deletedAt: deletedAt)
     self.parts = parts.map(Part.init)
     name = json["name"]?.stringValue
+    origin = json["origin"]?.stringValue
   }
 }

@@ -4,10 +4,12 @@ import Control
 import Gateway
 import HTTP
 import HTTPServer
+import Images
 import JSON
 import Model
 import Net
 import OperationsSchema
+import Store
 import Synchronization
 
 /// Keeps the data of deleted resources for some days. Each node has its own trash, and the leader answers for all of
@@ -113,6 +115,9 @@ public final class TrashService: Service, DataTrash, DataRetention {
       return resource
     }
     let name = name ?? entry.name ?? resource.metadata.name
+    if gateway.kinds[resource.kind]?.trashKeepsDefinition == true {
+      return try await restoreReplicated(resource, from: item, as: name, gateway, by: caller)
+    }
     let declared = try await gateway.redeclare(resource, as: name, on: item.node, by: caller)
     // The entry is gone by now, so a part that fails or waits for approval must not keep the others from being created.
     var failures: [APIError] = []
@@ -131,6 +136,56 @@ public final class TrashService: Service, DataTrash, DataRetention {
       throw APIError(worst.code, "\(name) was restored with its files, but \(causes)")
     }
     return declared
+  }
+
+  /// Declares a pod or deployment again. Its first replicas take the files of their containers from the trash.
+  private func restoreReplicated(
+    _ deleted: Resource, from item: V1.Trash.Item, as name: String, _ gateway: Gateway, by caller: Caller
+  ) async throws -> Resource {
+    // These fields are the same in the status of a pod.
+    var status = V1.Deployment.Status(deleted.status).only(.homes, .numbers, .restoredFiles)
+    status.restoredFiles = try await claim(status.restoredFiles, gateway, by: caller)
+    var resource = deleted
+    resource.metadata.name = name
+    resource.metadata.uid = StoreOptions.randomUID()
+    resource.metadata.generation = 1
+    resource.metadata.createdAt = .now()
+    resource.status = status.json
+    // The trash does not keep the image of a container that wrote nothing. Its tag is resolved again if it is gone.
+    let images = gateway.service((any ImageLibrary).self)?.store
+    resource.metadata.pinnedImages = resource.metadata.pinnedImages.filter {
+      (try? images?.image($0.value, owner: caller.user)) != nil
+    }
+    resource = try await gateway.admitted(resource, previous: nil)
+    // The restore checks the caller's permissions under both names.
+    resource.metadata.name = deleted.metadata.name
+    let declared = try await gateway.redeclare(resource, as: name, on: nil, by: caller)
+    try await eraseCall(ItemRequest(id: item.id).json, on: item.node, gateway)
+    return declared
+  }
+
+  /// Finds the files of a deleted pod's containers in the trash, and protects them from the sweep.
+  ///
+  /// - Parameter files: The containers, each with the uid of its cell as `id`.
+  /// - Returns: Those that have files in the trash, each with the id of its item.
+  private func claim(_ files: [V1.RestoredFiles], _ gateway: Gateway, by caller: Caller) async throws
+    -> [V1.RestoredFiles]
+  {
+    let (listed, unreachable) = try await list(for: caller, gateway)
+    let items = listed.map { V1.Trash.Item($0) }.filter { $0.owner.isExactly(caller.user) }
+    var claimed: [V1.RestoredFiles] = []
+    for var container in files {
+      if let node = container.node, unreachable.contains(node) {
+        throw APIError(.unavailable, "node \(node) may have files of its containers, and does not answer")
+      }
+      let candidates = items.filter { $0.origin == container.id && (container.node ?? $0.node) == $0.node }
+      guard let item = candidates.last else { continue }
+      try await claimCall(ItemRequest(id: item.id).json, on: item.node, gateway)
+      container.id = item.id
+      container.node = item.node
+      claimed.append(container)
+    }
+    return claimed
   }
 
   /// Collects the items that the caller may see from all nodes.

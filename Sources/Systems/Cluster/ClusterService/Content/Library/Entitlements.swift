@@ -43,6 +43,7 @@ final class Entitlements: Sendable {
     // Before the listing, in which it appears when its move ends.
     if await arriving(node).contains(where: justifies) { return }
     let selector = try LabelSelector("\(Metadata.nodeLabel)=\(node)")
+    var makers: Set<ResourceKey> = []
     for kind in Self.kinds where !owner.isEmpty {
       var next: String?
       repeat {
@@ -53,8 +54,14 @@ final class Entitlements: Sendable {
             witnesses[key] = witness.key
           }
         }
+        makers.formUnion(page.items.compactMap(store.kinds.maker))
         next = page.continue
       } while next != nil
+    }
+    // A node fetches the images of an update before the replicas on it are replaced.
+    for key in makers where field == "image" {
+      guard let maker = try await store.find(key) else { continue }
+      if justifies(maker) || maker.metadata.pinnedImages.values.contains(name) { return }
     }
     throw APIError(.forbidden, "no workload of its owner on node \(node) references the \(field) \(name.prefix(300))")
   }

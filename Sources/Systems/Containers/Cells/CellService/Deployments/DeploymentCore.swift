@@ -8,16 +8,17 @@ import NodeAPI
 
 /// Decides which replicas a deployment or a pod creates and removes next.
 ///
-/// Phases: `Pending` (waits for a secret or config), `Progressing` (replicas are being started or replaced), `Running`,
-/// `Degraded` (replicas are not ready, or the last revision was rolled back), `Failed` (a rollout is overdue, and goes on),
-/// `Stopped`, `Terminating`. A pod whose containers have all ended for good is `Completed` or `Failed`.
+/// Phases: `Pending` (waits for a secret or config), `Progressing` (an update is being prepared, or replicas are being started
+/// or replaced), `Running`, `Degraded` (replicas are not ready, or the last revision was rolled back), `Failed` (a rollout is
+/// overdue, and goes on), `Stopped`, `Terminating`.
+/// A pod whose containers have all ended for good is `Completed` or `Failed`.
 struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
-  private typealias Spec = DeploymentSpec<Template>
+  typealias Spec = DeploymentSpec<Template>
 
   private static var valuesCause: String { "changed a secret, config or approval" }
 
-  private var declared: Declared<Spec>
-  private var revisions: Revisions<Template>
+  var declared: Declared<Spec>
+  var revisions: Revisions<Template>
   private var restartCount: Int64
   private var isRestartWanted = false
   /// The last node of each replica, by its number, if replicas write to files or stop before their successors start.
@@ -27,7 +28,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var numbers: Set<Int>
   private var ports: CellPortRecord
   /// The time of the first plan since the daemon started. The time that it was down does not count against a replica.
-  private var awakeSince: Timestamp?
+  private(set) var awakeSince: Timestamp?
   /// The node of each replica and since when it is there, by uid. A replica that has moved, or lost its node, gets the
   /// full timeout again to become ready.
   private var stays: [String: (node: String?, since: Timestamp)] = [:]
@@ -35,12 +36,17 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var wereReady: Set<String> = []
   /// The time that each ready replica reports, and when it was first seen here, by uid.
   private var sightings: [String: (readySince: Timestamp, at: Timestamp)] = [:]
+  /// The time since which an update has lacked a secret or config.
+  var missingValueSince: Timestamp?
+  /// After a restore from the trash, the files whose replicas have not been created yet.
+  private var restoredFiles: [V1.RestoredFiles]
 
   init(resource: Resource) {
     declared = Declared(resource)
     let status = Typed<Template.Kind>(expecting: resource).status
     revisions = Revisions(status)
     restartCount = status.restartCount
+    restoredFiles = status.restoredFiles
     homes = status.homes.dictionary
     numbers = Set(status.numbers.map { Int($0) })
     ports = CellPortRecord(status.ports, createdAt: resource.metadata.createdAt)
@@ -76,8 +82,13 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let wanted =
       declared.isDeleting || declared.spec?.isStopped != false ? 0 : nodes(view)?.count ?? declared.spec?.replicas ?? 0
     recordHomes(of: all)
+    revisions.recordImages((view.observation as? DeploymentObservation)?.images ?? [:])
+    restoredFiles.removeAll { files in
+      revisions.all.count > 1 || all.contains { $0.onlyNode.map { $0 == files.node } ?? ($0.number == files.replica) }
+    }
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
+    reportLostFiles(of: all, in: &progress, view, &plan)
     if let failure = view.failure, progress.reason != "RolledBack" {
       progress.reason = failure.failure.code
       progress.message = failure.failure.message
@@ -104,9 +115,22 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     status.history = revisions.history
     status.templates = revisions.templates
+    if !restoredFiles.isEmpty { status.restoredFiles = restoredFiles }
     assert(!plan.isReleased || (declared.isDeleting && plan.command == nil), "only a deleted workload is released")
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
     return plan
+  }
+
+  /// Names the replicas that have started without their earlier files, in a condition, an event and the message.
+  private mutating func reportLostFiles(
+    of replicas: [Replica], in progress: inout Progress, _ view: WorkloadView, _ plan: inout Plan
+  ) {
+    let names = replicas.filter { $0.hasLostFiles && !$0.isDeleting }.map(\.key.name)
+    guard !names.isEmpty else { return declared.conditions.remove(type: "FilesKept") }
+    let message = "\(names.joined(separator: ", ")) started empty: the files written over the image are missing"
+    if declared.conditions[type: "FilesKept"]?.message != message { plan.warning = ("FilesLost", message) }
+    declared.conditions.set("FilesKept", false, reason: "FilesLost", message: message, at: view.now)
+    if progress.message.isEmpty { progress.message = message }
   }
 
   /// Updates ``homes`` from the replicas' current nodes.
@@ -157,8 +181,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     -> Progress
   {
     if declared.isDeleting {
-      plan.command = removal(of: replicas.filter { !$0.isDeleting })
-      plan.isReleased = replicas.isEmpty && view.inFlight == nil
+      let isInTrash = (view.observation as? DeploymentObservation)?.isInTrash == true
+      plan.command = isInTrash ? removal(of: replicas.filter { !$0.isDeleting }) : command(.moveToTrash)
+      plan.isReleased = isInTrash && replicas.isEmpty && view.inFlight == nil
       return Progress(phase: "Terminating", reason: "Deleted", message: "waiting for \(replicas.count) replicas to end")
     }
     guard let spec = declared.spec else { return declared.invalid }
@@ -168,12 +193,22 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     let missing = beginRevisionIfNeeded(
       spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
-    let overdue = wanted > 0 ? judgeRollout(replicas, wanted, spec, view, &plan) : nil
-    if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
-    if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
+    let preparation = advancePreparation(replicas, wanted, spec, view, &plan)
+    if let latest = revisions.latest, latest.preparation != nil, latest.outcome == .rollingOut, wanted > 0 {
+      plan.command = preparation
       plan.isTransient = true
-      return Progress(phase: "Pending", waitingFor: missing)
+      return Progress(
+        phase: "Progressing", reason: "Preparing",
+        message: "preparing revision \(latest.number): pulling its images, and checking what it needs", isUpdated: false)
     }
+    let overdue = wanted > 0 ? judgeRollout(replicas, wanted, spec, view, &plan) : nil
+    if let target = revisions.target {
+      plan.command = nextStep(replicas, wanted, target, spec, view, &plan) ?? preparation
+    }
+    if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
+      return progress(waitingFor: missing, replicas, view, &plan)
+    }
+    missingValueSince = nil
     if let end = end(of: replicas, wanted) { return end }
     if let overdue { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
     return progress(replicas, wanted, spec, view, &plan)
@@ -225,7 +260,11 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     } else {
       cause = "created"
     }
-    revisions.add(version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, at: view.now)
+    let names = spec.template.parts(view.resource.metadata).compactMap { $0.cell?.imageTag }
+    let pinnedImages = view.resource.metadata.pinnedImages.filter { names.contains($0.key) }
+    revisions.add(
+      version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, pinnedImages: pinnedImages,
+      at: view.now)
     return nil
   }
 
@@ -258,14 +297,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
         plan.wake(at: deadline)
         continue
       }
-      guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version,
-        // Nobody has checked the owner's right to other volumes, for this number of replicas.
-        fallback.template.replicaVolumes.allSatisfy({ old in
-          spec.template.replicaVolumes.contains { $0.name == old.name }
-        })
-      else {
-        return trouble.text
-      }
+      guard let fallback = rollbackTarget(spec), fallback.version != latest.version else { return trouble.text }
       revisions.endLatest(.rolledBack, trouble.text)
       break
     }
@@ -274,17 +306,18 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 
   /// Returns the next command that brings the replicas closer to the target revision and count, if there is one.
   private func nextStep(
-    _ replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView,
-    _ plan: inout Plan
+    _ replicas: [Replica], _ declaredCount: Int, _ target: Revisions<Template>.Revision, _ spec: Spec,
+    _ view: WorkloadView, _ plan: inout Plan
   ) -> DeploymentCommand? {
     let observed = view.observation as? DeploymentObservation
+    let (wanted, surge) = limits(of: replicas, declaredCount, target, spec, view)
     let all = (observed?.replicas ?? []).filter { !$0.isDeleting && !isLeftAlone($0, view) }
     let suitable = spec.isOnEveryNode ? observed?.nodes.map { $0.present + $0.absent } : nil
     let unsuitable = all.filter { $0.onlyNode != nil && suitable?.contains($0.onlyNode) == false }
     if !unsuitable.isEmpty { return removal(of: unsuitable) }
     if spec.isStopped {
       let running = all.filter { !$0.isStopped }
-      return running.isEmpty ? nil : command(.stop(running))
+      return running.isEmpty ? creationOfStoppedReplicas(target, view) : command(.stop(running))
     }
     if all.contains(where: \.isStopped) { return resumption(of: all, wanted, target, view) }
     let areFixed = !target.template.replicaVolumes.isEmpty
@@ -300,7 +333,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let outgrown = slots.areFixed ? live.flatMap { target.template.outgrownVolumes(of: $0) } : []
     if !outgrown.isEmpty { return command(.grow(outgrown)) }
     func isNew(_ replica: Replica) -> Bool {
-      replica.version == target.version && replica.isWhole && !(replica.isLeaving && spec.surge > 0)
+      replica.version == target.version && replica.isWhole && !(replica.isLeaving && surge > 0)
         && slots.fits(replica) && !(slots.areFixed && target.template.lacksVolume(replica))
     }
     let new = live.filter(isNew)
@@ -315,7 +348,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     let counted = replicas.filter { !slots.excludes($0) }
     // None stops first while one on a lost node would keep its successor from starting.
-    let stopsFirst = spec.surge == 0 && !(counted.count > wanted && counted.contains(where: \.isStuck))
+    let stopsFirst = surge == 0 && !(counted.count > wanted && counted.contains(where: \.isStuck))
     let spare = oldReady.count + available.count - max(0, stopsFirst ? wanted - 1 : wanted)
     // The lowest numbers stay, since clients may know them by name.
     let surplus = new.count <= wanted ? [] : new.sorted { $0.rank < $1.rank }.prefix(new.count - wanted)
@@ -323,12 +356,48 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let relieved = oldReady.count { $0.isLeaving && replaced.contains($0.number) }
     let leaving = unwanted + surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(relieved, spare))
     if !leaving.isEmpty { return removal(of: Array(leaving)) }
-    let count = min(wanted - new.count, wanted + spec.surge - counted.count)
+    let count = min(wanted - new.count, wanted + surge - counted.count)
     let next = slots.next(
       beside: new, among: observed?.replicas ?? [], prefix: "\(declared.key.name)/v\(target.number)-"
     ).prefix(
       max(0, count))
     return next.isEmpty ? nil : command(.create(next.map { parts(of: $0.name, on: $0.node, target, view) }))
+  }
+
+  /// Returns the number of replicas that a revision gets, and how many more may exist during a rollout.
+  ///
+  /// Both are lower than declared where a volume would get a second writer without the user's consent.
+  private func limits(
+    of replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView
+  ) -> (count: Int, surge: Int) {
+    var count = wanted
+    var surge = spec.surge
+    let isDeclared = target.template == spec.template
+    if !isDeclared, !target.template.replicaVolumes.isEmpty { surge = 0 }
+    let shared = (view.observation as? DeploymentObservation)?.sharedVolumes ?? []
+    let exclusive = spec.sharesVolumes ? [] : Set(target.template.writtenVolumes).subtracting(shared)
+    // The number of replicas was admitted for the template in the spec, and not for the one that a rollback returns to.
+    let isUnchecked = !isDeclared && !exclusive.isSubset(of: spec.template.writtenVolumes)
+    if isUnchecked || !spec.template.hasReplicaVolumes(of: target.template) {
+      count = min(wanted, max(1, replicas.count { $0.version == target.version && !$0.isDeleting }))
+    }
+    if count == 1, !exclusive.isEmpty { surge = 0 }
+    return (count, surge)
+  }
+
+  /// Returns the command that takes the files of a restored, stopped workload out of the trash, where they would expire.
+  private func creationOfStoppedReplicas(_ target: Revisions<Template>.Revision, _ view: WorkloadView)
+    -> DeploymentCommand?
+  {
+    guard let files = restoredFiles.first else { return nil }
+    let node = declared.spec?.isOnEveryNode == true ? files.node : nil
+    var parts = self.parts(of: "\(declared.key.name)/v\(target.number)-\(files.replica)", on: node, target, view)
+    parts.removeAll { $0.kind == V1.Process.kind }
+    guard let index = parts.firstIndex(where: { $0.kind == V1.Cell.kind }) else { return nil }
+    var outer = Typed<V1.Cell>(expecting: parts[index])
+    outer.spec.stopped = true
+    parts[index] = outer.untyped
+    return command(.create([parts]))
   }
 
   /// Returns the command that starts stopped replicas again with their files. Those that are outdated or surplus are
@@ -349,7 +418,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   }
 
   /// Returns the resources of one replica: its volumes, cells and processes.
-  private func parts(of replica: String, on node: String?, _ target: Revisions<Template>.Revision, _ view: WorkloadView)
+  func parts(of replica: String, on node: String?, _ target: Revisions<Template>.Revision, _ view: WorkloadView)
     -> [Resource]
   {
     var metadata = Metadata(
@@ -373,9 +442,14 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return target.template.volumes(of: metadata).map(\.untyped) + parts
   }
 
-  private func command(_ step: DeploymentCommand.Step) -> DeploymentCommand {
-    DeploymentCommand(
-      workload: declared.workload, key: declared.key, step: step, imageTime: revisions.target?.imageTime)
+  /// - Parameter revision: The revision that the step is about, or `nil` for the target.
+  func command(_ step: DeploymentCommand.Step, for revision: Revisions<Template>.Revision? = nil)
+    -> DeploymentCommand
+  {
+    let revision = revision ?? revisions.target
+    return DeploymentCommand(
+      workload: declared.workload, key: declared.key, step: step, imageTime: revision?.imageTime,
+      images: revision?.images ?? [:], restoredFiles: restoredFiles)
   }
 
   private func removal(of replicas: [Replica]) -> DeploymentCommand? {
@@ -408,6 +482,13 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
         : Progress(
           phase: "Progressing", reason: "Stopping", message: "waiting for \(replicas.count) replicas to end",
           isUpdated: false)
+    }
+    if latest.outcome == .rolledBack, let preparation = latest.preparation {
+      let outlook = preparation == .pending ? "it starts once that is resolved" : "`aether restart` tries it again"
+      return Progress(
+        phase: "Degraded", reason: "RolledBack",
+        message: "revision \(latest.number) was not started, and revision \(target.number) keeps running: "
+          + "\(latest.message); \(outlook)", isUpdated: false)
     }
     if latest.outcome == .rolledBack {
       let advice =
@@ -444,10 +525,13 @@ extension Replica {
   /// Whether the replica is being deleted on a node that cannot be reached.
   fileprivate var isStuck: Bool { isDeleting && nodeProblem != nil && nodeProblem != "Unschedulable" }
 
+  /// Whether the replica runs or is meant to, so that stopping it could interrupt a service.
+  var isRunning: Bool { !isDeleting && !isStopped && end == nil }
+
   /// The order of removal when there are too many replicas. The lowest rank leaves first.
   fileprivate var rank: (Int, Int) { (readySince == nil ? 0 : 1, -number) }
 }
 
 extension Plan {
-  fileprivate mutating func wake(at time: Timestamp) { wakeAt = min(wakeAt ?? time, time) }
+  mutating func wake(at time: Timestamp) { wakeAt = min(wakeAt ?? time, time) }
 }

@@ -32,12 +32,47 @@ final class DeploymentDriver: Driver {
   /// The pinned images of revisions, by kind.
   let pins: [String: ImagePins]
 
+  /// The checks that prepare an update. It is `nil` in a driver that only observes.
+  let checks: UpdateChecks?
+  let activities = Mutex(Activities())
+
+  /// What the driver has done for each workload since the daemon started, apart from writing to the store.
+  struct Activities {
+    struct Activity {
+      var preparation: PreparationState?
+      var task: Task<Void, Never>?
+      var isInTrash = false
+    }
+
+    private var byWorkload: [WorkloadID: Activity] = [:]
+    /// Counts the changes, which orders observations of the same revision of the store.
+    private(set) var version = 0
+
+    subscript(workload: WorkloadID) -> Activity {
+      get { byWorkload[workload] ?? Activity() }
+      set {
+        byWorkload[workload] = newValue
+        version += 1
+      }
+    }
+
+    mutating func forget(_ workload: WorkloadID) { byWorkload.removeValue(forKey: workload)?.task?.cancel() }
+    func cancelAll() { for activity in byWorkload.values { activity.task?.cancel() } }
+  }
+
   private let node: NodeRuntime?
+  private let isInCluster: Bool
+  private let reporter = Mutex<AsyncStream<NodeReport>.Continuation?>(nil)
   /// The cell of each workload's last replica, whose notices are shown for the workload.
   private let samples = Mutex<[WorkloadID: WorkloadID]>([:])
 
-  init(_ store: ResourceStore, node: NodeRuntime? = nil, images: ImageStore? = nil) {
+  init(
+    _ store: ResourceStore, node: NodeRuntime? = nil, images: ImageStore? = nil, checks: UpdateChecks? = nil,
+    isInCluster: Bool = false
+  ) {
     self.store = store
+    self.checks = checks
+    self.isInCluster = isInCluster
     self.node = node
     pins = Self.kinds.map(\.definition.kind).reduce(into: [:]) { pins, kind in
       pins[kind] = images.map { ImagePins($0, kind: kind) }
@@ -67,16 +102,18 @@ final class DeploymentDriver: Driver {
     switch command.step {
     // One by one, so that those start that a quota allows.
     case .create(let replicas):
-      for resources in replicas { try await create(pinned(resources, command), after: [], of: command.key) }
+      for resources in replicas { try await create(pinned(resources, command), after: [], command) }
     case .start(let replicas):
       for (replica, processes) in replicas {
         guard let change = try await change(replica, { $0.spec.stopped = nil }) else { continue }
-        try await create(processes, after: [change], of: command.key)
+        try await create(processes, after: [change], command)
       }
     case .grow(let volumes):
       let quota = try await servingGateway().storeQuota(of: command.key.owner)
       let writes = try await resizing(of: volumes)
       if !writes.isEmpty { _ = try await store.transaction(writes, within: quota) }
+    case .prepare(let request): beginPreparation(request, command)
+    case .moveToTrash: try await moveToTrash(command)
     case .stop(let replicas): for replica in replicas { try await stop(replica) }
     case .remove(let replicas):
       let purges = try await store.find(command.key)?.metadata.skipsTrash == true
@@ -89,20 +126,21 @@ final class DeploymentDriver: Driver {
     guard let pins = pins[command.key.kind], let time = command.imageTime else { return parts }
     return parts.map { part in
       guard var cell = Typed<V1.Cell>(part) else { return part }
-      pins.assign(to: &cell, of: command.workload, resolvedAt: time)
+      pins.assign(to: &cell, of: command.workload, resolvedAt: time, recorded: command.images)
       return cell.untyped
     }
   }
 
   /// Returns the gateway, waiting up to five seconds for it to be set.
-  private func servingGateway() async throws(StoreError) -> Gateway {
+  func servingGateway() async throws(StoreError) -> Gateway {
     await gateway.wait(atMost: .seconds(5)) { $0 != nil }
     guard let gateway = gateway.value else { throw .closed }
     return gateway
   }
 
   /// Creates the parts of a replica in one transaction with `changes`. Volumes that exist are resized instead.
-  private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
+  private func create(_ parts: [Resource], after changes: [Write], _ command: DeploymentCommand) async throws(StoreError) {
+    let key = command.key
     let gateway = try await servingGateway()
     // A replica that was scaled away has missed changes of their sizes.
     let resizes = try await resizing(of: parts.compactMap(Typed<V1.Volume>.init(_:)))
@@ -118,7 +156,7 @@ final class DeploymentDriver: Driver {
     if let approval = gateway.configuration.policy.approvals.approval(of: key) {
       for index in parts.indices { parts[index].metadata.approval = approval }
     }
-    let writes: [Write] = changes + resizes + parts.map(Write.create)
+    let writes: [Write] = try await changes + resizes + creations(of: parts, restoring: command.restoredFiles)
     _ = try await store.transaction(writes, within: gateway.storeQuota(of: key.owner))
   }
 
@@ -219,9 +257,17 @@ final class DeploymentDriver: Driver {
   func reports() -> AsyncStream<NodeReport> {
     let (stream, continuation) = AsyncStream.makeStream(of: NodeReport.self)
     let start = store.revision
+    reporter.withLock { $0 = continuation }
     let tasks = [Task { await follow(since: start, continuation) }, Task { await followNodes(continuation) }]
     continuation.onTermination = { _ in for task in tasks { task.cancel() } }
     return stream
+  }
+
+  /// Tells the control loop the present state of a workload.
+  func report(_ key: ResourceKey) async {
+    let report: NodeReport?
+    do { report = try await observe(key).map(NodeReport.observed) } catch { report = .stale }
+    if let report { reporter.withLock { _ = $0?.yield(report) } }
   }
 
   /// Reports the workloads with `everyNode` whenever their eligible nodes change. That depends on the nodes and on the
@@ -250,6 +296,9 @@ final class DeploymentDriver: Driver {
         try await refresh(all.filter { $0.spec.everyNode == true }.map(\.key))
       }
     } take: { changes in
+      for change in changes where change.type == .deleted && kinds.contains(change.resource.kind) {
+        activities.withLock { $0.forget(change.resource.metadata.uid) }
+      }
       let own = changes.compactMap { ReplicatedWorkload($0.resource) }.filter {
         $0.spec.everyNode == true || known[$0.key] != nil
       }
@@ -319,11 +368,32 @@ final class DeploymentDriver: Driver {
       for index in replicas.indices { replicas[index] = try await withVolumes(replicas[index], cells: cells) }
     }
     pins[key.kind]?.adopt(from: all, of: resource)
+    // This is read before the pins, which a preparation makes before it passes.
+    let (activity, activityVersion) = activities.withLock { ($0[resource.metadata.uid], $0.version) }
     let sample = replicas.last?.uid
     samples.withLock { $0[resource.metadata.uid] = sample }
-    return DeploymentObservation(
+    var observation = DeploymentObservation(
       workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas,
       nodes: try await nodes(for: resource))
+    observation.activityVersion = activityVersion
+    observation.preparation = activity.preparation
+    observation.isInTrash = activity.isInTrash
+    observation.images = pins[key.kind]?.digests(of: resource.metadata.uid) ?? [:]
+    observation.sharedVolumes = try await sharedVolumes(of: resource)
+    observation.isInCluster = isInCluster
+    return observation
+  }
+
+  /// Returns the volumes that several replicas may write to, among those of the spec and of the revisions that can run.
+  private func sharedVolumes(of workload: ReplicatedWorkload) async throws(StoreError) -> Set<String> {
+    let status = workload.status
+    let current = status.history.last { $0.revision == status.revision }
+    let lastComplete = status.history.last { $0.outcome == .complete }
+    var names = Set(workload.template.writtenVolumes)
+    for case let revision? in [current, lastComplete] {
+      names.formUnion(workload.template(of: revision)?.writtenVolumes ?? [])
+    }
+    return try await VolumeWriters(store: store).shared(among: names, of: workload.key)
   }
 
   /// Returns the replica with the sizes of its volumes, and the names of those that are missing.

@@ -22,6 +22,7 @@ enum DeploymentKind {
     definition.quotaFields = CellKind.definition.quotaFields.map { ($0.quota, "cell." + $0.path) }
     definition.replacesReplicas = DeploymentTemplate.replacesReplicas
     definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
+    definition.trashKeepsDefinition = true
     definition.writtenHostPaths = DeploymentTemplate.writtenHostPaths
     definition.resolveReferences = DeploymentTemplate.resolveReferences
     return definition
@@ -52,6 +53,7 @@ struct DeploymentTemplate: ReplicaTemplate {
   }
 
   var mayEnd: Bool { false }
+  var mounts: [V1.Cell.Spec.Mount] { V1.Deployment.Spec(json).cell?.mounts ?? [] }
 
   func parts(_ metadata: Metadata) -> [ReplicaPart] {
     let template = V1.Deployment.Spec(json)

@@ -1,12 +1,14 @@
 import ContainersSchema
 import Control
 import Gateway
+import HTTPServer
 import Images
 import JSON
 import Model
 import Net
 import Node
 import NodeAPI
+import Secrets
 import Store
 
 /// Deployments and pods, as the daemon runs them.
@@ -24,11 +26,16 @@ public struct DeploymentService: Service {
   public static var contract: [UInt8] { [] }
 
   private let replicas: DeploymentDriver
+  private var volumeWriters: VolumeWriters { VolumeWriters(store: replicas.store) }
 
   public init(_ settings: Settings, _ context: ServiceContext) {
+    let checks = UpdateChecks(
+      store: context.store, values: ValueSupply(context.service((any SecretSource).self)),
+      images: context.service((any ImageProvider).self))
     replicas = DeploymentDriver(
       context.store, node: context.service((any NodeProvider).self)?.node,
-      images: context.service((any ImageLibrary).self)?.store)
+      images: context.service((any ImageLibrary).self)?.store, checks: checks,
+      isInCluster: context.membership.node != nil)
   }
 
   public var driver: (any Driver)? { replicas }
@@ -54,8 +61,32 @@ public struct DeploymentService: Service {
         in: deployment.spec.cell?[.network], previous: earlier?.spec.cell?[.network],
         path: "spec.cell.network")
     }
-    return resource
+    return try await admitPinnedImages(of: resource, previous: previous)
   }
+
+  /// Checks the images that a resource newly pins, and asks for a rollout if the replicas would keep other ones.
+  private func admitPinnedImages(of resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    let pinned = resource.metadata.pinnedImages
+    guard let pins = replicas.pins[resource.kind], !pinned.isEmpty, pinned != previous?.metadata.pinnedImages else {
+      return resource
+    }
+    var admitted = resource
+    admitted.metadata.pinnedImages = try pins.effectivePins(of: ReplicatedWorkload(expecting: resource))
+    if let previous, try await hasNewImages(admitted, previous: previous) {
+      admitted.metadata.imageUpdates = previous.metadata.imageUpdates + 1
+    }
+    return admitted
+  }
+
+  public func validate(_ resource: Resource, previous: Resource?, among batch: [ResourceKey: Resource]) async throws {
+    try await volumeWriters.validate(resource, previous: previous, among: batch)
+  }
+
+  public func warning(about resource: Resource, among batch: [ResourceKey: Resource]) async throws -> String? {
+    try await volumeWriters.warning(about: resource, among: batch)
+  }
+
+  public func routes(_ gateway: Gateway) -> [Route] { replicas.checks.map { [$0.nodeCall.route] } ?? [] }
 
   public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool {
     guard let pins = replicas.pins[resource.kind], let workload = ReplicatedWorkload(resource),
@@ -74,10 +105,18 @@ public struct DeploymentService: Service {
     replicas.gateway.update { $0 = gateway }
     let releases = replicas.pins.values.map { pins in
       Task {
-        await pins.follow(replicas.store, needs: { ImagePins.revisionsNeed(ReplicatedWorkload(expecting: $0), $1) })
+        await pins.follow(
+          replicas.store, needs: { ImagePins.revisionsNeed(ReplicatedWorkload(expecting: $0), $1) },
+          onChange: { pins.pinRecorded(of: ReplicatedWorkload(expecting: $0)) })
       }
     }
-    return { for task in releases { task.cancel() } }
+    let records = Self.kinds.map(\.definition.kind).map { kind in
+      Task { if await gateway.membership.leadership() { await volumeWriters.follow(kind: kind) } }
+    }
+    return {
+      for task in releases + records { task.cancel() }
+      replicas.activities.withLock { $0.cancelAll() }
+    }
   }
 
   public func stop(endsWork: Bool) { replicas.gateway.update { $0 = nil } }

@@ -21,6 +21,8 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
   var references: [ValueReference]
   /// Whether replicas write to a volume or a directory of the node.
   var sharesFiles: Bool
+  /// Whether the user has consented to several replicas that write to the same volumes.
+  var sharesVolumes: Bool
   var surge: Int
   var minReady: Duration
   var timeout: Duration
@@ -43,6 +45,7 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     }
     if let cell = parts.first?.cell, CellKind.writesToRootDirectory(cell) { sharesFiles = true }
     surge = Int(rollout.surge ?? (sharesFiles || json["replicaVolumes"] != nil ? 0 : 1))
+    sharesVolumes = spec.shareVolumes == true
     minReady = rollout.minReady
     timeout = rollout.timeout
     rollsBack = rollout.onFailure == .rollback && !template.mayEnd

@@ -68,6 +68,8 @@ struct Replica: Sendable {
   var isStopped: Bool
   /// It is stopped, and nothing of it runs any more.
   var isAtRest: Bool
+  /// Whether one of its cells has started without the files that it had written over its image.
+  var hasLostFiles: Bool
   /// False if somebody has deleted one of them.
   var hasAllCells: Bool
   /// With `replicaVolumes`: the volumes that it mounts and that do not exist.
@@ -89,6 +91,7 @@ struct Replica: Sendable {
     node = nodeProblem == nil ? cell.metadata.node : nil
     let names = ContainerOrder(cell.spec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
     hasFiles = names.contains { cells[$0].map(CellKind.hasOwnFiles) == true }
+    hasLostFiles = names.contains { cells[$0]?.status.filesLostAt != nil }
     hasAllCells = names.allSatisfy { cells[$0]?.isDeleting == false }
     isStopped = cell.spec.stopped == true
     isAtRest =
@@ -160,9 +163,21 @@ struct DeploymentObservation: WorkloadObservation {
   var revision: Int64
   var replicas: [Replica]
   var nodes: EveryNode?
+  /// Orders the observations of the same ``revision``.
+  var activityVersion = 0
+  var preparation: PreparationState?
+  /// Whether the deleted workload has been offered to the trash.
+  var isInTrash = false
+  /// The pinned digests by the names of the images, for each time at which tags were resolved.
+  var images: [Timestamp: [String: String]] = [:]
+  /// The volumes that several replicas may write to even without `shareVolumes`.
+  var sharedVolumes: Set<String> = []
+  var isInCluster = false
 
   var isRunning: Bool { false }
-  func isOlder(than other: DeploymentObservation) -> Bool { revision < other.revision }
+  func isOlder(than other: DeploymentObservation) -> Bool {
+    (revision, activityVersion) < (other.revision, other.activityVersion)
+  }
   var removal: any NodeCommand { DeploymentCommand(workload: workload, key: key, step: .remove([])) }
 }
 
@@ -176,6 +191,9 @@ struct DeploymentCommand: NodeCommand {
     case start([(Replica, [Resource])])
     /// Volumes of replicas, with their new sizes.
     case grow([Typed<V1.Volume>])
+    /// Starts the preparation of a revision, whose result is observed later.
+    case prepare(PreparationRequest)
+    case moveToTrash
   }
 
   var workload: WorkloadID
@@ -183,6 +201,10 @@ struct DeploymentCommand: NodeCommand {
   var step: Step
   /// Of the revision whose replicas are created.
   var imageTime: Timestamp?
+  /// The digests that the same revision has recorded, by the names of the images.
+  var images: [String: String] = [:]
+  /// The files in the trash that new replicas get.
+  var restoredFiles: [V1.RestoredFiles] = []
 
   var name: String {
     switch step {
@@ -191,6 +213,8 @@ struct DeploymentCommand: NodeCommand {
     case .stop: "stopReplicas"
     case .start: "startReplicas"
     case .grow: "growVolumes"
+    case .prepare: "prepareUpdate"
+    case .moveToTrash: "keepDefinition"
     }
   }
   var isRemoval: Bool { false }

@@ -20,6 +20,8 @@ protocol ReplicaTemplate: Sendable, Equatable {
   var fingerprint: String { get }
   /// Its programs are not meant to run for ever, so an earlier revision is no substitute for one that fails.
   var mayEnd: Bool { get }
+  /// The mounts of all containers, as they were declared.
+  var mounts: [V1.Cell.Spec.Mount] { get }
 
   /// The cells and processes of a replica, each after the cell that it is in.
   func parts(_ metadata: Metadata) -> [ReplicaPart]

@@ -7,6 +7,11 @@ import Node
 extension ReplicaTemplate {
   var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { Kind.Spec(json).replicaVolumes }
 
+  /// Returns whether this template has all of the per-replica volumes of another one.
+  func hasReplicaVolumes(of other: Self) -> Bool {
+    Set(other.replicaVolumes.map(\.name)).isSubset(of: replicaVolumes.map(\.name))
+  }
+
   /// Returns the name of one replica's volume, such as `db-data-2`.
   static func volumeName(_ volume: String, of workloadName: String, _ number: Int) -> String {
     "\(workloadName)-\(volume)-\(number)"

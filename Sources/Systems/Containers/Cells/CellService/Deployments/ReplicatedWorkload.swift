@@ -1,4 +1,5 @@
 import ContainersSchema
+import JSON
 import Model
 
 /// A deployment or a pod, for the code that handles both.
@@ -42,6 +43,24 @@ enum ReplicatedWorkload: Sendable {
     case .pod(let pod): pod.status
     }
   }
+
+  /// The template in the spec.
+  var template: any ReplicaTemplate { template(from: untyped.spec) }
+
+  /// Returns the template of a revision in the history.
+  func template(of revision: V1.Revision) -> (any ReplicaTemplate)? {
+    status.templates[revision.template].map(template(from:))
+  }
+
+  private func template(from json: JSON) -> any ReplicaTemplate {
+    switch self {
+    case .deployment: DeploymentTemplate(json)
+    case .pod: PodTemplate(json)
+    }
+  }
+
+  /// The cells of a replica of the template in the spec.
+  var declaredCells: [Typed<V1.Cell>] { type(of: template).parts(of: untyped).compactMap(\.cell) }
 
   /// The names of a pod's containers, with the init containers last. A deployment has none.
   var containerNames: [String] {

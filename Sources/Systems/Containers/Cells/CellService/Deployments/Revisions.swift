@@ -36,6 +36,10 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     var imageTime: Timestamp
     /// False for a template from a version without `container`: its replicas go on behaving as they did.
     var hasContainers: Bool
+    /// The digests of its images by their names, as far as they are known.
+    var images: [String: String]
+    /// It is `nil` once replicas may be replaced with this revision.
+    var preparation: V1.Revision.Preparation?
   }
 
   private(set) var all: [Revision]
@@ -43,20 +47,34 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   var latest: Revision? { all.last }
   /// The revision that a failed rollout returns to.
   var lastComplete: Revision? { all.last { $0.outcome == .complete } }
+  /// The last revision that has passed its preparation.
+  var lastPrepared: Revision? { all.last { $0.preparation == nil } }
+
   /// The revision that the replicas should have.
-  var target: Revision? { latest?.outcome == .rolledBack ? lastComplete : latest }
+  var target: Revision? {
+    guard latest?.outcome == .rolledBack else { return latest }
+    return lastPrepared?.outcome == .rolledBack ? lastComplete : lastPrepared
+  }
 
   /// Begins a new revision, which supersedes one that is still rolling out. The oldest are dropped beyond the limits.
-  mutating func add(_ version: String, _ template: Template, cause: String, keepsImages: Bool, at now: Timestamp) {
+  ///
+  /// - Parameter pinnedImages: The digests that it uses instead of resolving these tags.
+  mutating func add(
+    _ version: String, _ template: Template, cause: String, keepsImages: Bool, pinnedImages: [String: String],
+    at now: Timestamp
+  ) {
+    let images = (keepsImages ? latest?.images : nil) ?? pinnedImages
     let imageTime = (keepsImages ? latest?.imageTime : nil) ?? now
     let hasContainers = all.last { $0.template == template }?.hasContainers ?? true
     if latest?.outcome == .rollingOut { endLatest(.superseded) }
+    if latest?.preparation == .pending { abandonPreparation() }
     all.append(
       Revision(
         number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause,
-        imageTime: imageTime, hasContainers: hasContainers))
+        imageTime: imageTime, hasContainers: hasContainers, images: images, preparation: .pending))
+    let needed = [lastComplete?.number, lastPrepared?.number]
     while all.count > Self.countMax || templates.json.bytes().count > Self.templatesBytesMax,
-      let oldest = all.dropLast().firstIndex(where: { $0.number != lastComplete?.number })
+      let oldest = all.dropLast().firstIndex(where: { !needed.contains($0.number) })
     {
       all.remove(at: oldest)
     }
@@ -68,6 +86,35 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     all[last].message = message
   }
 
+  /// Lets the latest revision replace replicas, also if earlier attempts to prepare it have failed.
+  mutating func finishPreparation() {
+    guard let last = all.indices.last else { return }
+    all[last].preparation = nil
+    endLatest(.rollingOut)
+  }
+
+  /// Ends the attempts to prepare the latest revision.
+  mutating func abandonPreparation() {
+    guard let last = all.indices.last else { return }
+    all[last].preparation = .abandoned
+  }
+
+  /// Rolls back the rollout that the latest revision has interrupted, if there is one.
+  mutating func rollBackInterrupted() {
+    guard let index = all.lastIndex(where: { $0.preparation == nil }), all[index].outcome == .superseded else { return }
+    all[index].outcome = .rolledBack
+    all[index].message = "it was interrupted by a revision that could not start"
+  }
+
+  /// Adds the digests that are not recorded yet.
+  ///
+  /// - Parameter pinned: The digests of images by their names, for each time at which tags were resolved.
+  mutating func recordImages(_ pinned: [Timestamp: [String: String]]) {
+    for index in all.indices {
+      all[index].images.merge(pinned[all[index].imageTime] ?? [:]) { recorded, _ in recorded }
+    }
+  }
+
   /// Restores the revisions from the status of a deployment or a pod.
   init(_ status: some ReplicatedStatus) {
     all = status.history.compactMap { saved in
@@ -75,7 +122,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
         Revision(
           number: saved.revision, version: saved.version, template: Template($0), createdAt: saved.createdAt,
           cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "", imageTime: saved.imageTime,
-          hasContainers: saved.containers == true)
+          hasContainers: saved.containers == true, images: saved.images.dictionary, preparation: saved.preparation)
       }
     }
   }
@@ -85,7 +132,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
       V1.Revision(
         revision: $0.number, createdAt: $0.createdAt, cause: $0.cause, outcome: $0.outcome, version: $0.version,
         template: $0.template.fingerprint, message: $0.message.nonEmpty,
-        imagesResolvedAt: $0.imageTime == $0.createdAt ? nil : $0.imageTime, containers: $0.hasContainers ? true : nil)
+        imagesResolvedAt: $0.imageTime == $0.createdAt ? nil : $0.imageTime, containers: $0.hasContainers ? true : nil,
+        images: $0.images.isEmpty ? nil : Members(sorting: $0.images), preparation: $0.preparation)
     }
   }
 

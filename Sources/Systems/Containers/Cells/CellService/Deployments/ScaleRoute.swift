@@ -13,8 +13,15 @@ extension CellRoutes {
     try request.requireAccept("application/json")
     var reader = try FieldReader(try await request.document(), path: "")
     let replicas = try reader.required("replicas")
+    let sharesVolumes = try reader.optionalBool("shareVolumes")
     try reader.refuseUnknown()
-    return .resource(
-      try await gateway.change(key, by: try context.caller()) { $0.spec = $0.spec.with(["replicas": replicas]) })
+    var scaled = try await gateway.change(key, by: try context.caller()) { resource in
+      resource.spec = resource.spec.with(["replicas": replicas])
+      if let sharesVolumes { resource.spec = resource.spec.with(["shareVolumes": .bool(sharesVolumes)]) }
+    }
+    if let warning = try await VolumeWriters(store: gateway.store).warning(about: scaled, among: [:]) {
+      scaled.status = scaled.status.with(["notice": .string(warning)])
+    }
+    return .resource(scaled)
   }
 }

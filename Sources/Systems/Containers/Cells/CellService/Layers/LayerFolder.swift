@@ -73,9 +73,15 @@ public struct LayerFolder: Sendable {
     guard Files.exists(path + "/upper"), stat(recordFile, &record) == 0 else { return false }
     let createdAt = (record.st_mtim.tv_sec, record.st_mtim.tv_nsec)
     let provided = Set(["hosts", "hostname", "resolv.conf"].map { TreePath(Array("etc/\($0)".utf8)) })
+    let mountTable = TreePath(Array("etc/mtab".utf8))
+    let marker = TreePath(Array(".dockerenv".utf8))
     let walked: Void? = try? FolderArchive.walk(path + "/upper") { path, status, _ in
       let isMountPoint = status.st_size == 0 && (status.st_ctim.tv_sec, status.st_ctim.tv_nsec) <= createdAt
-      guard status.st_mode & S_IFMT == S_IFDIR || isMountPoint || provided.contains(path) else {
+      let type = status.st_mode & S_IFMT
+      // The node writes these two each time that it creates the cell.
+      let isEngineFile =
+        (path == mountTable && type == S_IFLNK) || (path == marker && type == S_IFREG && status.st_size == 0)
+      guard type == S_IFDIR || isMountPoint || isEngineFile || provided.contains(path) else {
         throw CancellationError()
       }
       return true

@@ -197,6 +197,7 @@ final class WritableLayers: Sendable {
       item.resource.metadata.uid = StoreOptions.randomUID()
       item.files = ["layer": folder.path]
       item.image = record.image
+      item.origin = id
       try await trash.withLock { $0 }?.keep(item)
     }
     images.release(id)
