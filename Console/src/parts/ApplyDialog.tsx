@@ -126,7 +126,9 @@ const named = (references: Reference[]) =>
   references.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`).join(", ");
 
 function Planned(
-  { result: { resource, planned = "unchanged", changes = [], notice, warning, restarts, usedBy } }: { result: ApplyResult },
+  { result: { resource, planned = "unchanged", changes = [], notice, warning, restarts, usedBy } }: {
+    result: ApplyResult;
+  },
 ) {
   const [tone, words] = plans[planned];
   return (

@@ -43,7 +43,10 @@ export default function PodSummary({ resource }: ResourceProps) {
       <Section title="Containers">
         <ResourceTable label="Containers" columns={columns} rows={rows} rowsMax={12} empty={empty} />
       </Section>
-      <History resource={resource} templated={(field) => !["replicas", "everyNode", "shareVolumes", "stopped", "rollout"].includes(field)} />
+      <History
+        resource={resource}
+        templated={(field) => !["replicas", "everyNode", "shareVolumes", "stopped", "rollout"].includes(field)}
+      />
       <Environment spec={spec} isPod />
       <div className="columns">
         {all.map(({ name, image, command = [], args = [], limits, mounts }, index) => (

@@ -38,7 +38,10 @@ def updates_are_prepared_and_undone_on_a_worker(_):
 
         port = free_port()
         with socket.create_server(("127.0.0.1", port)):
-            for update, message in [(site("2"), "site:2"), (site(ports=[{"port": 80, "hostPort": port}]), f"node w1: port {port}")]:
+            for update, message in [
+                (site("2"), "site:2"),
+                (site(ports=[{"port": 80, "hostPort": port}]), f"node w1: port {port}"),
+            ]:
                 leader.refuses(APPLY + " --wait", message, json.dumps(update))
                 same(status(leader, "site")["replicas"]["cells"], ["site/v1-1"])
         leader.sh("aether rollout undo site")

@@ -17,7 +17,8 @@ enum ScaleCommand {
       """,
     options: [
       .value("replicas", nil, "COUNT", "Number of replicas, instead of COUNT"),
-      .flag("share-volumes", nil, "Let the replicas write to the same volumes at once; this destroys a database"), .json,
+      .flag("share-volumes", nil, "Let the replicas write to the same volumes at once; this destroys a database"),
+      .json,
     ] + ControlCommands.waitOptions,
     operands: [
       Operand("NAME", "NAME or KIND/NAME", completion: .dynamic("workloads:scale")),

@@ -140,7 +140,9 @@ struct CellCore: WorkloadCore {
   /// Records that a replica's cell starts empty, because its layer is missing or is on the node that it has left.
   private mutating func noteLostFiles(_ cell: CellObservation?, _ view: WorkloadView) {
     if let cell, cell.hasLostFiles { filesLostAt = cell.createdAt }
-    guard cell == nil, let layer, let node = view.resource.metadata.node, view.resource.replicated != nil else { return }
+    guard cell == nil, let layer, let node = view.resource.metadata.node, view.resource.replicated != nil else {
+      return
+    }
     // A layer from before the host joined a cluster is still on it.
     if !layer.hasPrefix(node + "/"), !layer.hasPrefix("local/") { filesLostAt = view.now }
   }
@@ -345,7 +347,8 @@ struct CellCore: WorkloadCore {
       processes: .init(
         total: Int64(processes.count), running: Int64(running), summary: counts),
       backups: cell?.isPaused == true && view.inFlight == nil ? declared.spec?.backups(view).nonEmpty : nil,
-      layer: layer, filesLostAt: filesLostAt, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
+      layer: layer, filesLostAt: filesLostAt, ports: ports.status,
+      restarts: view.children.reduce(0) { $0 + $1.restarts }
     ).object
     return declared.status(
       progress, isReady: hosting == .ready && progress.phase != "Failed" && cell?.notice == nil, view, members: members)

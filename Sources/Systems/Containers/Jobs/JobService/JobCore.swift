@@ -113,7 +113,8 @@ struct JobCore: Sendable {
     let index = runs.count - 1
     let stopping = runs[index].reason.map { ($0, runs[index].message ?? "") }
     guard let process else {
-      let (reason, message) = stopping ?? (JobHost(job) == nil ? ("Cancelled", "its process was deleted") : Self.interruption)
+      let (reason, message) =
+        stopping ?? (JobHost(job) == nil ? ("Cancelled", "its process was deleted") : Self.interruption)
       return end(reason, message, at: now)
     }
     let status = process.status

@@ -64,15 +64,18 @@ struct JobHost: Sendable {
     }
     for field in fields {
       if job.spec.has(field), job.spec[field] != named[field] {
-        throw .invalid("spec.\(field)", "contradicts metadata.name, which is in \(parent.key.label)", accepted: "no value")
+        throw .invalid(
+          "spec.\(field)", "contradicts metadata.name, which is in \(parent.key.label)", accepted: "no value")
       }
       job.spec[field] = named[field]
     }
-    let image = pod.map { pod in
-      pod.spec.containers.first { $0.name == named.container ?? $0.name }?.image
-    } ?? Typed<V1.Deployment>(parent)?.spec.cell?.root.image
+    let image =
+      pod.map { pod in
+        pod.spec.containers.first { $0.name == named.container ?? $0.name }?.image
+      } ?? Typed<V1.Deployment>(parent)?.spec.cell?.root.image
     guard job.spec.has(.command) || image != nil else {
-      throw .invalid("spec.command", "is required, since the container has no image", accepted: "a program and its arguments")
+      throw .invalid(
+        "spec.command", "is required, since the container has no image", accepted: "a program and its arguments")
     }
     return job.untyped
   }

@@ -74,7 +74,9 @@ enum JobKind {
 
   /// Approval is asked for when a job is declared, not for each run: so a rule that guards the processes of a job must
   /// guard the job or what it runs in as well.
-  static func requireGuard(of process: ResourceKey, on declared: Typed<V1.Job>, _ policy: ApprovalPolicy) throws(APIError) {
+  static func requireGuard(of process: ResourceKey, on declared: Typed<V1.Job>, _ policy: ApprovalPolicy)
+    throws(APIError)
+  {
     let job = declared.key
     let cell = ResourceKey(owner: job.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.name) ?? "")
     let host = JobHost(declared)?.key ?? cell

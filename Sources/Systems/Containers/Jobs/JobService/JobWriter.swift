@@ -61,7 +61,9 @@ struct JobWriter: Sendable {
     case .container(let cell, _): stem.name = "\(cell.key.name)/\(ResourceName.leaf(job.key.name))"
     case .unavailable, nil: break
     }
-    if request == .run, let delay { throw APIError(.failedPrecondition, "job \(job.metadata.name) is \(delay); try again") }
+    if request == .run, let delay {
+      throw APIError(.failedPrecondition, "job \(job.metadata.name) is \(delay); try again")
+    }
     let step = core.plan(
       process: try await process(of: last, job), number: try await freeNumber(after: last?.number ?? 0, stem),
       request: request, delay: delay, at: now)
@@ -116,7 +118,9 @@ struct JobWriter: Sendable {
     try await gateway.requireOwnersRights(toRun: host)
     let own = [job.metadata.approval, gateway.configuration.policy.approvals.approval(of: job.key)]
     for key in [host, cell.key] {
-      guard let approver = try await gateway.approvers(toAccess: key).first(where: { !own.contains($0) }) else { continue }
+      guard let approver = try await gateway.approvers(toAccess: key).first(where: { !own.contains($0) }) else {
+        continue
+      }
       throw APIError(
         .forbidden, "commands in \(host.label) need the approval of \(approver); give the job that metadata.approval")
     }

@@ -25,7 +25,11 @@ def an_update_that_cannot_start_stops_nothing(node):
     node.apply("Alert", "all", wait=None, groupWait=0, watch={"kinds": ["Pod"]}, webhook=receiver.spec(format="slack"))
     node.sh("aether secret create db password=sesame")
     taken, held = free_port(), free_port()
-    rival = pod("rival", container={"mounts": [{"volume": "busy", "target": "/data"}]}, ports=[{"port": 53, "hostPort": taken, "protocol": "udp"}])
+    rival = pod(
+        "rival",
+        container={"mounts": [{"volume": "busy", "target": "/data"}]},
+        ports=[{"port": 53, "hostPort": taken, "protocol": "udp"}],
+    )
     apply(node, VOLUME, document("Volume", "busy"), pod("site", container=DATA), rival)
     before = pid(node, "site/v1-1/main/main")
 
@@ -35,12 +39,18 @@ def an_update_that_cannot_start_stops_nothing(node):
     updates = [
         (pod("site", f"{registry}/box:2", DATA), f"image {registry}/box:2"),
         (pod("site", "bxo", DATA | {"pull": "never"}, rollout={"onFailure": "wait"}), "there is no image bxo"),
-        (pod("site", container=DATA | {"environment": {"A": {"secret": "db", "key": "passwrod"}}}), "has no value passwrod"),
+        (
+            pod("site", container=DATA | {"environment": {"A": {"secret": "db", "key": "passwrod"}}}),
+            "has no value passwrod",
+        ),
         (pod("site", container=mounting(volume="busy")), "volume busy is mounted for writing by pod rival"),
         (pod("site", container=mounting(source=node.folder + "/absent")), "absent does not exist on the node"),
         (pod("site", container=DATA, ports=rival["spec"]["ports"]), "belongs to pod rival"),
         (pod("site", container=DATA, ports=[{"port": 80, "hostPort": held}]), f"port {held} cannot be published"),
-        (pod("site", container=DATA | {"environment": {"A": {"secret": "absent", "key": "a"}}}), "secret absent does not exist"),
+        (
+            pod("site", container=DATA | {"environment": {"A": {"secret": "absent", "key": "a"}}}),
+            "secret absent does not exist",
+        ),
         (pod("site", container=mounting(volume="later")), "volume later does not exist"),
     ]
     with socket.create_server(("127.0.0.1", held)):
@@ -73,7 +83,10 @@ def two_pods_exchange_their_ports(node):
     import_box(node, "one")
     ports = [[{"port": 53, "hostPort": free_port(), "protocol": "udp"}] for _ in range(2)]
     for first, second in [ports, ports[::-1]]:
-        node.sh(APPLY, json.dumps([pod("a", ports=first, rollout={"surge": 0}), pod("b", ports=second, rollout={"surge": 0})]))
+        node.sh(
+            APPLY,
+            json.dumps([pod("a", ports=first, rollout={"surge": 0}), pod("b", ports=second, rollout={"surge": 0})]),
+        )
         node.sh("aether rollout status a; aether rollout status b")
 
 
@@ -133,7 +146,9 @@ def a_deleted_pod_returns_as_what_it_was(node):
     import_box(node, "one")
     ports = [{"port": 53, "hostPort": free_port(), "protocol": "udp"}]
     shop = pod("shop", container=DATA, ports=ports, replicas=2, shareVolumes=True)
-    shop["spec"]["containers"].append({"name": "side", "image": "box", "command": SLEEP, "stop": {"gracePeriod": "1ms"}})
+    shop["spec"]["containers"].append(
+        {"name": "side", "image": "box", "command": SLEEP, "stop": {"gracePeriod": "1ms"}}
+    )
     apply(node, VOLUME, shop)
     for number in [1, 2]:
         node.sh(f"aether exec shop/v1-{number}/main -- sh -c 'echo {number} >/note'")
@@ -154,7 +169,11 @@ def a_deleted_pod_returns_as_what_it_was(node):
     is_whole("shop")
 
     # A stopped pod takes its files back at once. One whose update has failed returns as it ran.
-    node.refuses(APPLY + " --wait", "there is no image", json.dumps(pod("shop", "bxo", {"pull": "never"}, replicas=2, shareVolumes=True)))
+    node.refuses(
+        APPLY + " --wait",
+        "there is no image",
+        json.dumps(pod("shop", "bxo", {"pull": "never"}, replicas=2, shareVolumes=True)),
+    )
     node.sh("aether stop shop; aether delete pod shop")
     until(lambda: len(trash(node)) == 3)
     node.apply("Cell", "shop")

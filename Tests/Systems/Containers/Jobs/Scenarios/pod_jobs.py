@@ -14,7 +14,13 @@ SHOW = ["sh", "-c", "echo $VERSION $OWN"]
 def database(version, **spec):
     main = {"environment": {"VERSION": version, "OWN": "pod"}}
     declared = pod("db", container=main, **spec)
-    side = {"name": "side", "image": "box", "command": SLEEP, "environment": {"VERSION": "side"}, "stop": {"gracePeriod": "1ms"}}
+    side = {
+        "name": "side",
+        "image": "box",
+        "command": SLEEP,
+        "environment": {"VERSION": "side"},
+        "stop": {"gracePeriod": "1ms"},
+    }
     declared["spec"]["containers"].append(side)
     return declared
 
@@ -45,7 +51,9 @@ def a_job_outlasts_the_revisions_of_its_pod(node):
 
     # A run that an update interrupts is retried in the new replica.
     script = "test $VERSION = 3 || sleep 1000"
-    slow = document("Job", "db/slow", command=["sh", "-c", script], retries=1, backoffMin="1ms", stop={"gracePeriod": "1ms"})
+    slow = document(
+        "Job", "db/slow", command=["sh", "-c", script], retries=1, backoffMin="1ms", stop={"gracePeriod": "1ms"}
+    )
     node.sh(APPLY, json.dumps(slow))
     until(lambda: status(node, "db/slow", "job").get("lastRun", {}).get("startedAt"))
     apply(node, database("3"))

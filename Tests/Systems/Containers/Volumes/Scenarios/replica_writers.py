@@ -42,7 +42,10 @@ def scaling_needs_consent(node):
     for name in ["db", "renamed"]:
         node.refuses(APPLY, REFUSAL, json.dumps(database(name, replicas=2)))
     reader = database("reader", replicas=2)
-    reader["spec"]["containers"][0] |= {"command": ["sleep", "1000"], "mounts": [{"volume": "data", "target": "/data", "mode": "readOnly"}]}
+    reader["spec"]["containers"][0] |= {
+        "command": ["sleep", "1000"],
+        "mounts": [{"volume": "data", "target": "/data", "mode": "readOnly"}],
+    }
     apply(node, reader, database())
 
     node.sh("aether scale db 2 --share-volumes")
@@ -64,7 +67,9 @@ def several_replicas_from_the_start_get_a_warning(node):
     node.sh("aether delete pod db")
     assert warning in apply(node, database(replicas=2))
 
-    folder = pod("files", container={"mounts": [{"source": node.folder + "/files", "target": "/data", "mode": "readWrite"}]})
+    folder = pod(
+        "files", container={"mounts": [{"source": node.folder + "/files", "target": "/data", "mode": "readWrite"}]}
+    )
     apply(node, folder)
     assert f"write to {node.folder}/files at once" in node.result("aether scale files 2").stderr
 
@@ -96,7 +101,12 @@ def what_compose_shares_is_no_consent(node):
 
     def declare(version="1", **fields):
         script = JOURNAL[2].replace("$", "$$")
-        service = {"image": "box", "command": ["sh", "-c", script], "environment": {"VERSION": version}, "stop_grace_period": "1ms"}
+        service = {
+            "image": "box",
+            "command": ["sh", "-c", script],
+            "environment": {"VERSION": version},
+            "stop_grace_period": "1ms",
+        }
         seed = service | {"volumes": ["files:/data"]}
         web = seed | {"depends_on": ["seed"], "deploy": {"replicas": 2}}
         services = {"db": service | {"volumes": ["data:/data"]} | fields, "seed": seed, "web": web}
@@ -105,7 +115,12 @@ def what_compose_shares_is_no_consent(node):
     declare()
     result = node.result("aether compose up -d")
     assert result.returncode == 0 and "2 replicas write to volume shop-files at once" in result.stderr, result
-    for command in ["scale shop-db 2", "compose scale db=2", "compose up -d --scale db=2", "compose up -d --no-recreate --scale db=2"]:
+    for command in [
+        "scale shop-db 2",
+        "compose scale db=2",
+        "compose up -d --scale db=2",
+        "compose up -d --no-recreate --scale db=2",
+    ]:
         node.refuses("aether " + command, "x-aether: {shareVolumes: true}")
     declare("2", deploy={"update_config": {"order": "start-first"}})
     node.sh("aether compose up -d --wait")

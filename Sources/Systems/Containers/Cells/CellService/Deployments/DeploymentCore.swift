@@ -199,7 +199,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       plan.isTransient = true
       return Progress(
         phase: "Progressing", reason: "Preparing",
-        message: "preparing revision \(latest.number): pulling its images, and checking what it needs", isUpdated: false)
+        message: "preparing revision \(latest.number): pulling its images, and checking what it needs", isUpdated: false
+      )
     }
     let overdue = wanted > 0 ? judgeRollout(replicas, wanted, spec, view, &plan) : nil
     if let target = revisions.target {

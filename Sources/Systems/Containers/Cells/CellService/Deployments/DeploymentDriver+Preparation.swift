@@ -47,7 +47,8 @@ extension DeploymentDriver {
       if outcome == .passed { return }
       // A missing volume is often declared right after the failure.
       let volumes = ChangeFilter(kind: V1.Volume.kind, owner: command.key.owner)
-      _ = try? await withTimeout(backoff.next()) { [store] in try await store.nextChange(after: startRevision, volumes) }
+      _ = try? await withTimeout(backoff.next()) { [store] in try await store.nextChange(after: startRevision, volumes)
+      }
       guard (try? await Task.sleep(for: Self.retryPause)) != nil else { return }
     } while await isAwaited(request.revision, of: command)
   }

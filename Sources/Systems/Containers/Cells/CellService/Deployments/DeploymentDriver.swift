@@ -139,7 +139,9 @@ final class DeploymentDriver: Driver {
   }
 
   /// Creates the parts of a replica in one transaction with `changes`. Volumes that exist are resized instead.
-  private func create(_ parts: [Resource], after changes: [Write], _ command: DeploymentCommand) async throws(StoreError) {
+  private func create(_ parts: [Resource], after changes: [Write], _ command: DeploymentCommand)
+    async throws(StoreError)
+  {
     let key = command.key
     let gateway = try await servingGateway()
     // A replica that was scaled away has missed changes of their sizes.

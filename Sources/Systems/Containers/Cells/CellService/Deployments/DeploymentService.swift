@@ -71,7 +71,8 @@ public struct DeploymentService: Service {
       return resource
     }
     var admitted = resource
-    admitted.metadata.pinnedImages = try pins.effectivePins(of: ReplicatedWorkload(expecting: resource))
+    admitted.metadata.pinnedImages = try pins.effectivePins(
+      of: ReplicatedWorkload(expecting: resource), previous: previous.map(ReplicatedWorkload.init(expecting:)))
     if let previous, try await hasNewImages(admitted, previous: previous) {
       admitted.metadata.imageUpdates = previous.metadata.imageUpdates + 1
     }

@@ -75,16 +75,21 @@ extension ImagePins {
   }
 
   /// Returns a workload's ``Metadata/pinnedImages`` without those that make no difference, so that a tag stays pinned
-  /// only if it has moved.
+  /// only if it has moved, or if a rollout would ask the registry for it.
   ///
   /// - Throws: If this node does not have one of the images.
-  func effectivePins(of workload: ReplicatedWorkload) throws(APIError) -> [String: String] {
+  func effectivePins(of workload: ReplicatedWorkload, previous: ReplicatedWorkload?) throws(APIError) -> [String:
+    String]
+  {
     let field = "metadata.annotations.\(Metadata.pinnedImagesAnnotation)"
     let owner = workload.metadata.owner
     let declared = workload.metadata.pinnedImages
     if let entry = declared.first(where: { !$0.value.hasPrefix("sha256:") }) {
-      throw .invalid(field, "has no digest for \"\(entry.key.prefix(80))\"", accepted: "TAG@DIGEST, separated by spaces")
+      throw .invalid(
+        field, "has no digest for \"\(entry.key.prefix(80))\"", accepted: "TAG@DIGEST, separated by spaces")
     }
+    let running = previous?.status.history.last { $0.revision == previous?.status.revision }
+    let runningImages = running?.template == workload.template.fingerprint ? running?.images : nil
     var effective: [String: String] = [:]
     for cell in workload.declaredCells {
       guard let tag = cell.imageTag, let digest = declared[tag] else { continue }
@@ -95,7 +100,8 @@ extension ImagePins {
             + "without the annotation \(Metadata.pinnedImagesAnnotation)", field: field)
       }
       let hasMoved = (try? images.image(tag, owner: owner).digest) != image.digest
-      if hasMoved || cell.spec.root.pull == .always { effective[tag] = image.digest }
+      let wouldPull = cell.spec.root.pull == .always && runningImages?[tag] != image.digest
+      if hasMoved || wouldPull { effective[tag] = image.digest }
     }
     return effective
   }
@@ -112,8 +118,11 @@ extension ImagePins {
     else { return false }
     let pinned = workload.metadata.pinnedImages
     for tag in Set(workload.declaredCells.compactMap(\.imageTag)) {
-      guard let wanted = pinned[tag] ?? (try? images.image(tag, owner: workload.metadata.owner).digest) else { continue }
-      var used = digest(Self.key(tag, resolvedAt: revision.imageTime), of: previous.metadata.uid) ?? revision.images[tag]
+      guard let wanted = pinned[tag] ?? (try? images.image(tag, owner: workload.metadata.owner).digest) else {
+        continue
+      }
+      var used =
+        digest(Self.key(tag, resolvedAt: revision.imageTime), of: previous.metadata.uid) ?? revision.images[tag]
       // A superseded revision of an earlier version has no digests, but may still have replicas.
       if used == nil {
         used = try await store.all(V1.Cell.self, inside: previous.key).first {

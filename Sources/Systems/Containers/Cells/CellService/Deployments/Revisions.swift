@@ -63,7 +63,13 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     _ version: String, _ template: Template, cause: String, keepsImages: Bool, pinnedImages: [String: String],
     at now: Timestamp
   ) {
-    let images = (keepsImages ? latest?.images : nil) ?? pinnedImages
+    var images = pinnedImages
+    if keepsImages, let latest {
+      images = latest.images
+    } else if let target, target.version == version {
+      // The replicas stay as they are, as when the spec returns to the revision that a rollback has kept running.
+      images.merge(target.images) { _, running in running }
+    }
     let imageTime = (keepsImages ? latest?.imageTime : nil) ?? now
     let hasContainers = all.last { $0.template == template }?.hasContainers ?? true
     if latest?.outcome == .rollingOut { endLatest(.superseded) }

@@ -67,7 +67,9 @@ struct VolumeWriters: Sendable {
     for name in workload.template.writtenVolumes {
       let key = V1.Volume.key(owner: workload.key.owner, name: name)
       let stored = try await store.find(V1.Volume.self, key)
-      if let declared = batch[key].flatMap(Typed<V1.Volume>.init(_:)) ?? stored, Self.isSharedByUser(declared) { continue }
+      if let declared = batch[key].flatMap(Typed<V1.Volume>.init(_:)) ?? stored, Self.isSharedByUser(declared) {
+        continue
+      }
       if spec.replicas > 1 {
         return "\(spec.replicas) replicas write to volume \(name) at once, which destroys a database; \(advice)"
       }
