@@ -200,16 +200,16 @@ import Testing
     #expect(world.replicas.map(\.word) == ["first"] && world.readyCount == 1)
   }
 
-  @Test func aFailedPreparationRollsBackTheRolloutThatItInterrupted() {
+  @Test(arguments: ["second", "bad"]) func theRolloutThatAFailedPreparationInterruptedGoesOn(word: String) {
     var world = World()
     world.declare("first", replicas: 1, surge: 0)
     for _ in 0..<10 { world.step { _ in 0 } }
-    world.declare("bad", replicas: 1, surge: 0)
-    for _ in 0..<10 { world.step { _ in 0 } }
+    world.declare(word, replicas: 1, surge: 0)
+    while world.replicas.first?.word != .string(word) { world.step { _ in 0 } }
     world.preparationOutcome = .failed("the registry is down")
     world.declare("third", replicas: 1, surge: 0)
-    for _ in 0..<10 { world.step { _ in 0 } }
-    #expect(world.replicas.map(\.word) == ["first"] && world.readyCount == 1)
+    for _ in 0..<80 { world.step { _ in 0 } }
+    #expect(world.replicas.map(\.word) == [word == "bad" ? "first" : "second"] && world.readyCount == 1)
   }
 
   @Test(arguments: SimulationTests.seeds)

@@ -33,12 +33,12 @@ extension DeploymentCore {
     }
     guard wanted > 0 else { return nil }
     if case .failed(let message) = outcome, protectsReplicas {
-      failPreparation(message, spec)
+      revisions.endLatest(.rolledBack, message)
     } else if case .failed = outcome {
       revisions.finishPreparation()
       return nil
     } else if isOverdue, !hasFailed {
-      failPreparation("its images and volumes were not ready within spec.rollout.timeout", spec)
+      revisions.endLatest(.rolledBack, "its images and volumes were not ready within spec.rollout.timeout")
     }
     if isOverdue, spec.rollsBack {
       revisions.abandonPreparation()
@@ -52,18 +52,6 @@ extension DeploymentCore {
       revision: latest.number, replicas: names.map { parts(of: $0, on: nil, latest, view) },
       protectsReplicas: protectsReplicas)
     return command(.prepare(request), for: latest)
-  }
-
-  private mutating func failPreparation(_ message: String, _ spec: Spec) {
-    revisions.endLatest(.rolledBack, message)
-    if rollbackTarget(spec) != nil { revisions.rollBackInterrupted() }
-  }
-
-  /// Returns the revision that a failed rollout returns to, or `nil` if it goes on.
-  func rollbackTarget(_ spec: Spec) -> Revisions<Template>.Revision? {
-    guard spec.rollsBack, let fallback = revisions.lastComplete else { return nil }
-    // Nobody has checked the owner's right to other volumes, for this number of replicas.
-    return spec.template.hasReplicaVolumes(of: fallback.template) ? fallback : nil
   }
 
   /// Returns the progress of a change that lacks a secret or config. It goes on as soon as that exists.

@@ -211,7 +211,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     missingValueSince = nil
     if let end = end(of: replicas, wanted) { return end }
-    if let overdue { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
+    // The failure of a later revision's preparation is the more useful message.
+    if let overdue, revisions.latest?.preparation == nil { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
     return progress(replicas, wanted, spec, view, &plan)
   }
 
@@ -275,12 +276,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private mutating func judgeRollout(
     _ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
   ) -> String? {
-    guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
-    let new = replicas.filter { $0.version == latest.version && !$0.isDeleting && !$0.isStopped }
+    guard let revision = revisions.rollout else { return nil }
+    let new = replicas.filter { $0.version == revision.version && !$0.isDeleting && !$0.isStopped }
     if new.count >= wanted, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
-      replicas.allSatisfy({ $0.version == latest.version || $0.isStuck })
+      replicas.allSatisfy({ $0.version == revision.version || $0.isStuck })
     {
-      revisions.endLatest(.complete)
+      revisions.end(revision, .complete)
       return nil
     }
     var troubles = new.filter { $0.readySince == nil && $0.end != .completed }.map {
@@ -290,7 +291,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       )
     }
     if let failure = view.failure {
-      troubles.append((new.map(\.createdAt).max() ?? latest.createdAt, false, failure.failure.message))
+      troubles.append((new.map(\.createdAt).max() ?? revision.createdAt, false, failure.failure.message))
     }
     for trouble in troubles {
       let deadline = max(trouble.since, awakeSince ?? view.now) + spec.timeout
@@ -298,11 +299,18 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
         plan.wake(at: deadline)
         continue
       }
-      guard let fallback = rollbackTarget(spec), fallback.version != latest.version else { return trouble.text }
-      revisions.endLatest(.rolledBack, trouble.text)
+      guard let fallback = rollbackTarget(spec), fallback.version != revision.version else { return trouble.text }
+      revisions.end(revision, .rolledBack, trouble.text)
       break
     }
     return nil
+  }
+
+  /// Returns the revision that a failed rollout returns to, or `nil` if it goes on.
+  private func rollbackTarget(_ spec: Spec) -> Revisions<Template>.Revision? {
+    guard spec.rollsBack, let fallback = revisions.lastComplete else { return nil }
+    // Nobody has checked the owner's right to other volumes, for this number of replicas.
+    return spec.template.hasReplicaVolumes(of: fallback.template) ? fallback : nil
   }
 
   /// Returns the next command that brings the replicas closer to the target revision and count, if there is one.

@@ -56,6 +56,9 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     return lastPrepared?.outcome == .rolledBack ? lastComplete : lastPrepared
   }
 
+  /// The revision that is being rolled out. If the latest one cannot start, the rollout that it has interrupted goes on.
+  var rollout: Revision? { target.flatMap { $0.outcome == .rollingOut || $0.outcome == .superseded ? $0 : nil } }
+
   /// Begins a new revision, which supersedes one that is still rolling out. The oldest are dropped beyond the limits.
   ///
   /// - Parameter pinnedImages: The digests that it uses instead of resolving these tags.
@@ -87,9 +90,13 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   }
 
   mutating func endLatest(_ outcome: Revision.Outcome, _ message: String = "") {
-    guard let last = all.indices.last else { return }
-    all[last].outcome = outcome
-    all[last].message = message
+    if let latest { end(latest, outcome, message) }
+  }
+
+  mutating func end(_ revision: Revision, _ outcome: Revision.Outcome, _ message: String = "") {
+    guard let index = all.lastIndex(where: { $0.number == revision.number }) else { return }
+    all[index].outcome = outcome
+    all[index].message = message
   }
 
   /// Lets the latest revision replace replicas, also if earlier attempts to prepare it have failed.
@@ -103,13 +110,6 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   mutating func abandonPreparation() {
     guard let last = all.indices.last else { return }
     all[last].preparation = .abandoned
-  }
-
-  /// Rolls back the rollout that the latest revision has interrupted, if there is one.
-  mutating func rollBackInterrupted() {
-    guard let index = all.lastIndex(where: { $0.preparation == nil }), all[index].outcome == .superseded else { return }
-    all[index].outcome = .rolledBack
-    all[index].message = "it was interrupted by a revision that could not start"
   }
 
   /// Adds the digests that are not recorded yet.
