@@ -121,6 +121,7 @@ paths:
               required: [name]
               properties:
                 name: {type: string, description: "Such as `debian:12` or `ghcr.io/ada/shop@sha256:...`"}
+                platform: {type: string, description: "Such as `linux/arm64`. Default: that of the node."}
                 credentials:
                   type: object
                   description: "Logins by registry, such as `docker.io` or `localhost:5000`, for this request only"

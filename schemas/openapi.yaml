@@ -9,7 +9,7 @@ info:
     No token is needed on the daemon's Unix socket: anyone who can open it is an administrator. A client certificate
     identifies its holder in place of a token. Administrators, and users authorized by the daemon's `policy.access`
     setting, can act for another owner with the header `Aether-Owner: NAME` (percent-encoded). Administrators list the
-    resources of all owners with `Aether-Owner: *`.
+    resources of all owners with `Aether-Owner: *`, which also works for workloads, stats, watches, images and the trash.
 servers:
   - url: /
 security:
@@ -652,6 +652,17 @@ paths:
         - {name: all, in: query, description: "Also the cells and processes that a deployment, pod, job or cell consists of", schema: {type: boolean, default: false}}
       responses:
         "200": {description: "The workloads, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadList"}}}}
+  /v1/other-owners:
+    get:
+      operationId: listOtherOwners
+      tags: [users]
+      summary: "The other owners that have resources of some kinds"
+      description: "The list is empty unless the caller has the role `admin`."
+      parameters:
+        - {name: kinds, in: query, description: "Plurals, separated by commas. Default: the kinds of workloads.", schema: {type: string}}
+        - {$ref: "#/components/parameters/Selector"}
+      responses:
+        "200": {description: "The owners, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/OwnerList"}}}}
   /v1/workloads/{name}:
     get:
       operationId: findWorkload
@@ -1223,6 +1234,7 @@ components:
               memoryBytes: {type: integer, format: int64}
               memoryLimitBytes: {type: integer, format: int64}
               processes: {type: integer}
+              owner: {type: string, description: "Only in a list of all owners"}
     Quota:
       type: object
       properties:
@@ -1364,6 +1376,7 @@ components:
         hostPort: {type: integer}
         protocol: {type: string, enum: [tcp, udp], default: "tcp"}
         declaredAt: {type: string, format: date-time, description: "If two workloads claim the same port, the earlier claim wins"}
+        count: {type: integer, description: "Number of consecutive ports from `hostPort`; absent for one"}
     KubernetesPlace:
       description: "Where a workload runs on Kubernetes, and the state that the daemon resumes from after a restart"
       type: object
@@ -1417,6 +1430,12 @@ components:
         labels: {$ref: "#/components/schemas/Labels"}
         createdAt: {type: string, format: date-time}
         partOf: {type: string, description: "With `all`: the workload that it belongs to, as `KIND/NAME`"}
+        owner: {type: string, description: "Only in a list of all owners"}
+    OwnerList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {type: string}}
     WorkloadList:
       type: object
       required: [items]

@@ -19,9 +19,10 @@ export const client = new Client({
   owner: actingFor,
 });
 
-export function actFor(owner: string | undefined): void {
+/** Reloads the page as another owner, or as the caller's own, and shows the place with the address `hash`. */
+export function actFor(owner: string | undefined, hash = "#/"): void {
   if (owner) sessionStorage.setItem("aether.owner", owner);
   else sessionStorage.removeItem("aether.owner");
-  location.hash = "#/";
+  location.hash = hash;
   location.reload();
 }

@@ -6,6 +6,7 @@ import { go, useParameter } from "@/data/route";
 import { can, type Kind } from "@/data/session";
 import { useRepresentatives } from "@/data/status";
 import { useLoading, useResources } from "@/data/store";
+import { OtherOwnersResources } from "@/parts/OtherOwners";
 import { Button, Command, DropZone, Empty, Loading, PageFrame, ResourceTable, useCommand, useSelection } from "@/ui";
 import { BulkActions, hasBulkActions, targetName } from "./BulkActions";
 import { viewOf } from "./places";
@@ -68,6 +69,7 @@ export function KindList({ kind }: { kind: Kind }) {
   return (
     <PageFrame title={view.title} actions={actions} fills>
       <Suspense>{view.warnings && <view.warnings resources={all} />}</Suspense>
+      <OtherOwnersResources kind={kind} things={view.title.toLowerCase()} />
       <BulkActions selection={selection} targetOf={targetOf} />
       {view.takesFiles && mayCreate
         ? <DropZone className="fill" onFiles={(files) => setCreating({ files })}>{table}</DropZone>

@@ -44,3 +44,8 @@ export function errorText(error: unknown): string {
   }
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Formats a port, or the range of `count` ports that begins with it. */
+export function portRange(first: number, count = 1): string {
+  return count > 1 ? `${first}-${first + count - 1}` : `${first}`;
+}

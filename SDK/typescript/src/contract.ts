@@ -422,6 +422,7 @@ export type CellSpec = {
     /** Mount point inside the cell. */ target: string;
     mode?: "readOnly" | "readWrite";
     /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
+    /** rprivate (the default): later mounts are not passed on. rslave: what the node mounts below the source later appears in the cell. rshared: what the cell mounts there also appears on the node. */ propagation?: "rprivate" | "rslave" | "rshared";
   } | {
     /** Name of a volume. */ volume: string;
     /** Mount point inside the cell. */ target: string;
@@ -500,6 +501,7 @@ export type CellSpec = {
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
+    /** Publishes this many consecutive ports, beginning at port and hostPort. Default: 1. */ count?: number;
   }>;
   /** Network access beyond the cell's loopback. Default: none. */ network?: {
     /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
@@ -591,6 +593,7 @@ export type DeploymentSpec = {
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
+      /** rprivate (the default): later mounts are not passed on. rslave: what the node mounts below the source later appears in the cell. rshared: what the cell mounts there also appears on the node. */ propagation?: "rprivate" | "rslave" | "rshared";
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
@@ -659,6 +662,7 @@ export type DeploymentSpec = {
       /** Port inside the cell. */ port: number;
       /** Port on the node. */ hostPort: number;
       /** Address on the node. */ hostAddress?: string;
+      /** Publishes this many consecutive ports, beginning at port and hostPort. Default: 1. */ count?: number;
     }>;
     /** Network access beyond the cell's loopback. Default: none. */ network?: {
       /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
@@ -1057,6 +1061,7 @@ export type MachineSpec = {
     /** Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either. */ loopback?: boolean;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
+    /** Publishes this many consecutive ports, beginning at port and hostPort. Default: 1. */ count?: number;
   }>;
   /** Network access beyond the machine's loopback. Default: none. */ network?: {
     /** Name of one of the owner's private networks. Its cells, machines and agents reach each other by name; other owners' cells cannot join it. */ name?: string;
@@ -1147,6 +1152,7 @@ export type PodSpec = {
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
+      /** rprivate (the default): later mounts are not passed on. rslave: what the node mounts below the source later appears in the cell. rshared: what the cell mounts there also appears on the node. */ propagation?: "rprivate" | "rslave" | "rshared";
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
@@ -1252,6 +1258,7 @@ export type PodSpec = {
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
+      /** rprivate (the default): later mounts are not passed on. rslave: what the node mounts below the source later appears in the cell. rshared: what the cell mounts there also appears on the node. */ propagation?: "rprivate" | "rslave" | "rshared";
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
@@ -1426,6 +1433,7 @@ export type PodSpec = {
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
+    /** Publishes this many consecutive ports, beginning at port and hostPort. Default: 1. */ count?: number;
   }>;
   /** Network access beyond the cell's loopback. Default: none. */ network?: {
     /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
@@ -2045,7 +2053,7 @@ export interface Schemas {
   Relations: { partOf: Array<Schemas["Reference"]>; uses: Array<{ kind: string; name: string; field: string }>; usedBy: Array<{ kind: string; name: string; fields: Array<string> }>; hiddenUsers: number };
   WatchEvent: { type: "created" | "updated" | "deleted" | "synced" | "error"; revision?: number; resource?: Resource; error?: Record<string, unknown> };
   KindList: { items: Array<Record<string, unknown>> };
-  StatsList: { items: Array<{ kind: string; name: string; cpuMillicores?: number; cpuNanoseconds?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number }> };
+  StatsList: { items: Array<{ kind: string; name: string; cpuMillicores?: number; cpuNanoseconds?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number; owner?: string }> };
   Quota: { used?: number; limit?: number };
   Quotas: { owner: string; quotas: Record<string, Schemas["Quota"]> };
   OpenConnections: { items: Array<{ id: string; user: string; owner: string; method: string; path: string; address: string; startedAt: string }> };
@@ -2057,11 +2065,12 @@ export interface Schemas {
   Error: { error: { code: string; message: string; field?: string; accepted?: string; retryAfterSeconds?: number; requestId?: string } };
   Condition: { type: string; status: "False" | "True"; reason: string; message: string; since: string };
   ResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]> };
-  PortClaim: { hostAddress: string; hostPort: number; protocol?: "tcp" | "udp"; declaredAt: string };
+  PortClaim: { hostAddress: string; hostPort: number; protocol?: "tcp" | "udp"; declaredAt: string; count?: number };
   KubernetesPlace: { pod?: string; container?: string; node?: string; services?: Array<string>; serving?: boolean; claim?: string; uid?: string; run?: string; fingerprint?: string; earlierRestarts?: number; turn?: number; process?: Record<string, unknown> };
   WorkloadPart: { kind: string; name: string; path: string; route: string };
   WorkloadMatch: { kind: string; name: string; several: boolean; parts: Array<Schemas["WorkloadPart"]> };
-  WorkloadRow: { kind: string; name: string; state: string; health: "healthy" | "pending" | "degraded" | "failed" | "inactive"; message?: string; ready?: number; desired?: number; restarts?: number; images: Array<string>; ports: Array<string>; cpuMillicores?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number; labels: Schemas["Labels"]; createdAt: string; partOf?: string };
+  WorkloadRow: { kind: string; name: string; state: string; health: "healthy" | "pending" | "degraded" | "failed" | "inactive"; message?: string; ready?: number; desired?: number; restarts?: number; images: Array<string>; ports: Array<string>; cpuMillicores?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number; labels: Schemas["Labels"]; createdAt: string; partOf?: string; owner?: string };
+  OwnerList: { items: Array<string> };
   WorkloadList: { items: Array<Schemas["WorkloadRow"]> };
   WorkloadUsage: { cpuMillicores: number; memoryBytes: number; parts: number; measured: number };
   PlacementList: { items: Array<Schemas["Placement"]> };
@@ -2253,6 +2262,7 @@ export interface Operations {
   "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
   "GET /v1/{kinds}/{name}/relations": { params: { kinds: string; name: string }; answer: Schemas["Relations"] };
   "GET /v1/workloads": { query?: { selector?: string; all?: boolean }; answer: Schemas["WorkloadList"] };
+  "GET /v1/other-owners": { query?: { kinds?: string; selector?: string }; answer: Schemas["OwnerList"] };
   "GET /v1/workloads/{name}": { params: { name: string }; query: { verb: "logs" | "exec" | "copy" | "ports" | "start" | "stop" | "restart" | "scale" | "usage" | "events"; kind?: string }; answer: Schemas["WorkloadMatch"] };
   "PUT /v1/{kinds}/{name}/files": { params: { kinds: string; name: string }; query: { container?: string; path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
   "POST /v1/{kinds}/{name}/control": { params: { kinds: string; name: string }; json: { action: string }; answer: Record<string, unknown> };

@@ -74,8 +74,8 @@ public struct APIClient: Sendable {
   /// A client for the resources of all owners; only for lists.
   public func forAllOwners() -> APIClient { acting(for: "*") }
 
-  /// A client that acts for another owner; for administrators.
-  public func acting(for owner: String) -> APIClient {
+  /// A client that acts for another owner, or with `nil` for the caller; for administrators.
+  public func acting(for owner: String?) -> APIClient {
     var client = self
     client.owner = owner
     return client

@@ -7,7 +7,14 @@ import Version
 
 /// Commands for contexts: which daemon to use, and as which user.
 public enum ContextCommands {
-  public static let all = [login, config, version]
+  public static let all = [login.advising(registryAdvice), config, version]
+
+  /// Answers those who type `docker login` with this program's name.
+  private static let registryAdvice: KeyValuePairs<String, String> = [
+    "\(Command.anyOperand) -u --username -p --password --password-stdin":
+      "this command logs in to a daemon. For an image registry, use: "
+      + "aether secret create NAME --registry HOST --username USER"
+  ]
 
   public static let login = Command(
     "login", "Log in to a daemon: create or update a context, and test it",
@@ -16,6 +23,7 @@ public enum ContextCommands {
       examples:
         aether login --server https://10.0.0.5:7443 --token -   paste a token from `aether user token`
         aether login --dev                                      a local daemon started with --dev-issuer
+      For an image registry, use `aether secret create NAME --registry HOST --username USER`.
       """,
     options: [
       .value("token", nil, "FILE", "File with a token, or - for standard input", completion: .files),
@@ -41,7 +49,8 @@ public enum ContextCommands {
       context.token = try token(tokenFile)
     } else if context.socketPath == nil {
       throw UsageError(
-        "--token FILE is missing: a token of `aether user token`, or - to paste it (or --dev)", path: arguments.path)
+        "--token FILE is missing: a token of `aether user token`, or - to paste it (or --dev); "
+          + "for an image registry, use aether secret create --registry", path: arguments.path)
     }
     if let path = arguments.value("ca") {
       context.authority = try File.absolute(path)

@@ -24,7 +24,7 @@ public enum GetCommand {
       ResourceCommands.selectorOption, .value("sort-by", nil, "PATH", "Sort by a field, such as .metadata.createdAt"),
       .flag("watch", "w", "Then keep printing each resource when it changes"),
       .flag("no-headers", nil, "Omit the header line of tables"),
-      .flag("all-owners", "A", "Resources of all owners; for administrators"),
+      OwnerScope.option,
     ],
     operands: [
       Operand(
@@ -36,12 +36,9 @@ public enum GetCommand {
     let order = try arguments.value("sort-by").map { path in
       try usage(arguments) { try JSONPath(path.hasPrefix("{") ? String(path.dropFirst().dropLast()) : path) }
     }
-    if arguments.flag("watch"), arguments.flag("all-owners") {
-      throw UsageError("use either --watch or --all-owners", path: arguments.path)
-    }
-    let client = try APIClient(arguments)
-    var targets = try await Self.targets(arguments, client)
-    var sections = try await find(&targets, arguments, client)
+    let scope = try OwnerScope(arguments)
+    var targets = try await Self.targets(arguments, scope.client)
+    var sections = try await find(&targets, arguments, scope)
     if let order {
       for index in sections.indices {
         sections[index].items = sections[index].items.enumerated().map { (order.values(in: $1).first, $0, $1) }
@@ -52,14 +49,24 @@ public enum GetCommand {
       }
     }
     let hasTitles = !arguments.flag("no-headers")
+    func noteOtherOwners() async {
+      guard targets.isEmpty, form.isForPeople else { return }
+      await scope.noteOtherOwners(
+        have: sections.count == 1 ? sections[0].kind.plural : "resources", of: sections.map(\.kind.plural),
+        selector: arguments.value("selector"))
+    }
     if arguments.flag("watch") {
+      await noteOtherOwners()
       try await GetWatch(form, hasTitles: hasTitles, targets: targets).run(
-        sections, arguments.value("selector"), client)
-    } else if sections.allSatisfy(\.items.isEmpty), form.isForPeople {
+        sections, arguments.value("selector"), scope.reader)
+      return 0
+    }
+    if sections.allSatisfy(\.items.isEmpty), form.isForPeople {
       Output.error("no \(sections.count == 1 ? sections[0].kind.plural : "resources")")
     } else {
       try Output.write(form.text(of: sections, asList: targets.count != 1, hasTitles: hasTitles))
     }
+    await noteOtherOwners()
     return 0
   }
 
@@ -75,9 +82,10 @@ public enum GetCommand {
     return names.isEmpty && !word.contains("/") ? [] : try await ResourceTarget.all([word] + names, client)
   }
 
-  private static func find(_ targets: inout [ResourceTarget], _ arguments: ParsedArguments, _ client: APIClient)
+  private static func find(_ targets: inout [ResourceTarget], _ arguments: ParsedArguments, _ scope: OwnerScope)
     async throws -> [Section]
   {
+    let client = scope.client
     let word = arguments.operand("KIND") ?? ""
     let kinds = targets.isEmpty ? try await client.kinds(narrowedTo: word) : []
     if targets.isEmpty, word != "all", (try? KindDescription.find(word, among: kinds)) == nil,
@@ -86,9 +94,8 @@ public enum GetCommand {
       targets = [target]
     }
     if !targets.isEmpty {
-      for option in ["selector", "all-owners"] where arguments.isGiven(option) {
-        throw UsageError("either NAME or --\(option)", path: arguments.path)
-      }
+      if arguments.isGiven("selector") { throw UsageError("either NAME or --selector", path: arguments.path) }
+      if scope.isAll { throw UsageError("either NAME or --all-owners", path: arguments.path) }
       var sections: [Section] = []
       for target in targets {
         let item = try await client.call("GET", target.kind.path(target.name))
@@ -100,16 +107,13 @@ public enum GetCommand {
       }
       return sections
     }
-    if arguments.flag("all-owners"), arguments.isGiven("owner") {
-      throw UsageError("use either --all-owners or --owner", path: arguments.path)
-    }
     let wanted =
       word == "all"
       ? kinds : try word.split(separator: ",").map { try KindDescription.find(String($0), among: kinds) }
-    let reader = arguments.flag("all-owners") ? client.forAllOwners() : client
+    let reader = scope.reader
     var sections: [Section] = []
     for var kind in wanted {
-      if arguments.flag("all-owners") { kind.columns.insert(PrinterColumn("OWNER", "metadata.owner"), at: 0) }
+      if scope.isAll { kind.columns.insert(PrinterColumn("OWNER", "metadata.owner"), at: 0) }
       sections.append(
         Section(kind: kind, items: try await reader.list(kind, selector: arguments.value("selector")).items.map(\.json))
       )

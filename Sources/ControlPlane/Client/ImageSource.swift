@@ -15,6 +15,8 @@ public struct ImageSource: Sendable {
   public let text: String
   /// Whether a pull draws its progress on a terminal.
   public var showsProgress = true
+  /// The platform to pull the image for, or `nil` for that of the node.
+  public var platform: String?
 
   public init(_ text: String) { self.text = text }
 
@@ -45,7 +47,7 @@ public struct ImageSource: Sendable {
     defer { if showsProgress { Self.show(progress: "") } }
     var last = JSON.null
     try await client.lines(
-      "POST", path, body: request.with(["destination": destination?.json, "credentials": credentials])
+      "POST", path, body: request.with(["destination": destination?.json, "platform": platform?.json, "credentials": credentials])
     ) { line in
       last = line
       let progress = V1.PullProgress(line)

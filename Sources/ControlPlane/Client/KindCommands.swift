@@ -30,6 +30,15 @@ public enum KindCommands {
     }
   }
 
+  /// Returns the command `inspect`, which runs `aether describe` for the kind with this plural.
+  public static func inspect(_ plural: String) -> Command {
+    let general = ResourceCommands.describe
+    let name = Operand("NAME", "name of one of the \(plural)", completion: .dynamic("kind:" + plural))
+    return Command("inspect", "Show one of the \(plural) in detail", options: general.options, operands: [name]) {
+      try await run(general, plural, $0)
+    }
+  }
+
   private static func namesOperand(_ plural: String) -> Operand {
     Operand("NAME", "names of \(plural)", .any, completion: .dynamic("kind:" + plural))
   }

@@ -16,40 +16,58 @@ enum PSCommand {
         aether ps
         aether ps machines agents
         aether ps -a shop              the pod with its cells and processes
+        aether ps -A                   the workloads of all owners
       """,
     options: [
-      allOption, ResourceCommands.selectorOption,
+      allOption, OwnerScope.option, ResourceCommands.selectorOption,
       .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "wide", "json", "name"]),
       .flag("no-headers", nil, "Omit the header line"),
     ], operands: [filterOperand]
   ) { arguments in
-    let client = try APIClient(arguments)
-    let isWanted = try await filter(arguments.allOperands("NAME"), client)
-    let rows = try await client.workloads(selector: arguments.value("selector"), withParts: arguments.flag("all"))
-      .filter(isWanted)
+    let scope = try OwnerScope(arguments)
+    let selector = arguments.value("selector")
+    let isWanted = try await filter(arguments.allOperands("NAME"), scope)
+    let rows = try await scope.reader.workloads(selector: selector, withParts: arguments.flag("all")).filter(isWanted)
     switch arguments.value("output") {
     case "json": try Output.write(V1.WorkloadList(items: rows).json.text(.pretty) + "\n")
     case "name": try Output.write(rows.map { $0.reference + "\n" }.joined())
-    case _ where rows.isEmpty:
-      let isFiltered = arguments.isGiven("selector") || arguments.operand("NAME") != nil
-      Output.error(isFiltered ? "no workloads match" : "no workloads; start one with aether run or aether apply")
     case let form:
-      try Output.write(table(rows, isWide: form == "wide").text(hasTitles: !arguments.flag("no-headers")))
+      if rows.isEmpty {
+        let isFiltered = selector != nil || arguments.operand("NAME") != nil
+        Output.error(isFiltered ? "no workloads match" : "no workloads; start one with aether run or aether apply")
+      } else {
+        try Output.write(table(rows, isWide: form == "wide", scope).text(hasTitles: !arguments.flag("no-headers")))
+      }
+      try await noteOtherOwners(arguments.allOperands("NAME"), selector: selector, scope)
     }
     return 0
+  }
+
+  /// Tells an administrator that other owners have workloads too, unless the operands name particular ones.
+  static func noteOtherOwners(_ operands: [String], selector: String? = nil, _ scope: OwnerScope) async throws {
+    let kinds = operands.isEmpty ? [] : try await scope.client.kinds()
+    let plurals = operands.compactMap { try? KindDescription.find($0, among: kinds).plural }
+    guard plurals.count == operands.count else { return }
+    await scope.noteOtherOwners(have: "workloads", of: plurals.nonEmpty, selector: selector)
   }
 
   /// Returns a predicate that selects the rows that the operands name.
   ///
   /// - Parameter operands: Kinds and names of workloads. An empty list selects every row.
-  static func filter(_ operands: [String], _ client: APIClient) async throws -> (V1.WorkloadRow) -> Bool {
+  static func filter(_ operands: [String], _ scope: OwnerScope) async throws -> (V1.WorkloadRow) -> Bool {
     guard !operands.isEmpty else { return { _ in true } }
+    let client = scope.client
     let kinds = try await client.kinds()
     var wantedKinds: Set<String> = []
     var references: Set<String> = []
     for operand in operands {
       if let kind = try? KindDescription.find(operand, among: kinds) {
         wantedKinds.insert(kind.kind)
+        continue
+      }
+      if scope.isAll {
+        // A name can only be resolved for one owner.
+        references.formUnion([operand] + kinds.map { "\($0.kind.lowercased())/\(operand)" })
         continue
       }
       for target in try await ResourceTarget.all([operand], client) {
@@ -62,9 +80,9 @@ enum PSCommand {
     }
   }
 
-  private static func table(_ rows: [V1.WorkloadRow], isWide: Bool) -> Table {
+  private static func table(_ rows: [V1.WorkloadRow], isWide: Bool, _ scope: OwnerScope) -> Table {
     let titles = ["NAME", "KIND", "STATE", "READY", "RESTARTS", "CPU", "MEMORY", "AGE", "IMAGE", "PORTS"]
-    var table = Table(titles + (isWide ? ["MESSAGE"] : []))
+    var table = Table(scope.cells(owner: "OWNER", titles + (isWide ? ["MESSAGE"] : [])))
     let now = Timestamp.now()
     for row in rows {
       let cells: [String?] = [
@@ -73,7 +91,8 @@ enum PSCommand {
         Readable.age(now - row.createdAt), row.images.map { isWide ? $0 : abbreviated($0) }.joined(separator: ","),
         row.ports.joined(separator: ","),
       ]
-      table.add((cells + (isWide ? [row.message] : [])).map { Readable.whole($0 ?? "") })
+      let texts = (cells + (isWide ? [row.message] : [])).map { Readable.whole($0 ?? "") }
+      table.add(scope.cells(owner: row.owner, texts))
     }
     return table
   }

@@ -16,7 +16,7 @@ public enum WatchCommand {
     options: [
       .value("selector", "l", "LABELS", "Only resources with labels such as tier=web,env!=test"),
       .value("since", nil, "REVISION", "Only changes after this revision"),
-      .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
+      .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]), OwnerScope.option,
     ],
     operands: [Operand("KIND", "only these kinds, such as cells", .any, completion: .dynamic("kinds"))]
   ) { arguments in
@@ -27,27 +27,32 @@ public enum WatchCommand {
       }
       position = revision
     }
-    let client = try APIClient(arguments)
+    let scope = try OwnerScope(arguments)
+    let client = scope.client
     var query: [String] = []
     var plurals: [String] = []
     for name in arguments.allOperands("KIND") { plurals.append(try await client.kind(name).plural) }
     if !plurals.isEmpty { query.append("kinds=\(plurals.joined(separator: ","))") }
     if let selector = arguments.value("selector") { query.append("selector=\(APIClient.segment(selector))") }
     let isJSON = arguments.value("output") == "json"
-    let stream = WatchStream(sockets: try SocketClient(client), query: query) { event in
-      try Output.write(isJSON ? event.json.text() + "\n" : line(event))
+    if !isJSON {
+      await scope.noteOtherOwners(have: "resources", of: plurals.nonEmpty, selector: arguments.value("selector"))
+    }
+    let stream = WatchStream(sockets: try SocketClient(scope.reader), query: query) { event in
+      try Output.write(isJSON ? event.json.text() + "\n" : line(event, showsOwner: scope.isAll))
     }
     try await stream.run(from: position)
     return 0
   }
 
-  private static func line(_ event: V1.WatchEvent) -> String {
+  private static func line(_ event: V1.WatchEvent, showsOwner: Bool) -> String {
     guard let resource = event.resource else { return "" }
     func column(_ value: String, _ width: Int) -> String {
       value + String(repeating: " ", count: max(0, width - value.count) + 2)
     }
     let status = resource.commonStatus
-    return column(Timestamp.now().description, 24) + column(event.type, 7) + column(resource.kind, 8)
+    let owner = showsOwner ? column(Readable.line(resource.metadata.owner), 12) : ""
+    return column(Timestamp.now().description, 24) + column(event.type, 7) + owner + column(resource.kind, 8)
       + column(resource.metadata.name, 24) + column(status.phase ?? "Pending", 11)
       + Readable.line(status.message ?? "") + "\n"
   }

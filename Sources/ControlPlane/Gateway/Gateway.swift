@@ -225,8 +225,9 @@ public final class Gateway: Sendable {
   private func workloadRoutes(_ catalog: WorkloadCatalog) -> [Route] {
     let list = WorkloadListRoute(
       store: store, kinds: kinds, controller: controller, authorizer: authorizer, catalog: catalog)
+    let owners = OwnerRoute(store: store, kinds: kinds, catalog: catalog)
     let name = WorkloadNameRoute(store: store, kinds: kinds, authorizer: authorizer, catalog: catalog)
-    return [list.route, name.route]
+    return [list.route, name.route, owners.route]
   }
 
   /// Returns the routes that all kinds share.

@@ -91,6 +91,21 @@ public struct NodePolicy: Sendable, Equatable {
         + "every account can read, mounted read-only"
       // Shows the path as given, not the target of its links, which the user may not be allowed to know.
       setting = "hostPaths: [\(NodePolicy.scalar(String(path.prefix(200))))]"
+    case .laterMounts(let path):
+      if let found = look(path), rules.contains(where: { $0.allows(found.real, isModest: false) }) { return }
+      problem = "shows later mounts of the node, which need not be read-only or public: only administrators may set it"
+      setting = "hostPaths: [\(NodePolicy.scalar(String(path.prefix(200))))]"
+    case .sharedMounts:
+      throw APIError(
+        .forbidden,
+        "\(request.field) is rshared, which lets the cell mount on the node: only administrators may set it; "
+          + "rslave is enough to see the node's later mounts",
+        field: request.field)
+    case .portRange(let range):
+      let allowed = rules.flatMap(\.ports)
+      guard let refused = range.first(where: { port in !allowed.contains { $0.contains(port) } }) else { return }
+      problem = "begins a range that includes \(refused): only administrators may use this port of the node"
+      setting = "hostPorts: [\(range.lowerBound)-\(range.upperBound)]"
     case .port(let port):
       if rules.contains(where: { $0.ports.contains { $0.contains(port) } }) { return }
       problem = "is \(port): only administrators may use this port of the node"

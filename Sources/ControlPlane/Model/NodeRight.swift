@@ -2,7 +2,12 @@
 public enum NodeRight: Sendable, Hashable {
   /// A file or directory. `isModest`: mounted read-only, with the access of an unprivileged account.
   case path(String, isModest: Bool)
+  /// The file systems that the node mounts below a path later. They keep their own options, so they may be writable.
+  case laterMounts(below: String)
+  /// Mounts that spread from a cell to the node. No policy allows it.
+  case sharedMounts
   case port(UInt16)
+  case portRange(ClosedRange<UInt16>)
   /// An address on which a port listens, other than loopback.
   case address(String)
   /// The host name of a route, which may begin with `*.`.

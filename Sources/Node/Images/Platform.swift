@@ -22,5 +22,7 @@ package struct Platform: Sendable, Hashable, CustomStringConvertible {
     #endif
   }()
 
+  package static var currentArchitecture: String { current.architecture }
+
   package var description: String { "\(os)/\(architecture)" + (variant.isEmpty ? "" : "/\(variant)") }
 }

@@ -69,7 +69,7 @@ public struct CellConfiguration: Sendable, Equatable {
   public var devices: [CellDevice] = []
   /// Not stored.
   public var driverFiles = DriverFiles()
-  /// Only `isPrivileged` is stored.
+  /// Only `isPrivileged` and the propagation of mounts are stored.
   public var exposure = Exposure()
   /// Without a pid namespace of its own: the id of the cell whose pids it shares instead of the node's. Not stored.
   public var pidsOf: String?

@@ -139,16 +139,17 @@ extension CellConfiguration {
       (
         "ports",
         .array(
-          ports.map {
+          ports.runs.map { port, count in
             object([
-              ("hostAddress", .string($0.hostAddress)), ("hostPort", .integer(Int64($0.hostPort))),
-              ("cellPort", .integer(Int64($0.cellPort))), ("transport", .string($0.transport.rawValue)),
-              ("isDirect", $0.isDirect ? true : nil),
-              ("isHTTP", $0.isHTTP ? true : nil), ("clientAddress", $0.clientAddress.map { .string($0.rawValue) }),
-              ("loopback", $0.reachesLoopback.map(JSON.bool)),
+              ("hostAddress", .string(port.hostAddress)), ("hostPort", .integer(Int64(port.hostPort))),
+              ("cellPort", .integer(Int64(port.cellPort))), ("transport", .string(port.transport.rawValue)),
+              ("isDirect", port.isDirect ? true : nil), ("isHTTP", port.isHTTP ? true : nil),
+              ("clientAddress", port.clientAddress.map { .string($0.rawValue) }),
+              ("loopback", port.reachesLoopback.map(JSON.bool)), ("count", count > 1 ? .integer(Int64(count)) : nil),
             ])
           })
       ),
+      ("propagation", labelsJSON(exposure.propagatingBinds.mapValues(\.rawValue))),
       ("replicaOf", replicaOf.map { .string($0) }), ("network", network?.json), ("userMap", IDMapping.json(userMap)),
       ("groupMap", IDMapping.json(groupMap)),
       ("capabilities", bits(capabilities.rawValue)), ("allowsNewPrivileges", .bool(allowsNewPrivileges)),
@@ -192,11 +193,11 @@ extension CellConfiguration {
     pathLimit = json["pathLimit"].map { PathLimit(json: $0) }
     declaredSources = labelsFrom(json["declaredSources"])
     hostname = json["hostname"]?.stringValue
-    ports = (json["ports"]?.arrayValue ?? []).compactMap { port in
+    ports = (json["ports"]?.arrayValue ?? []).flatMap { port -> [PublishedPort] in
       guard let address = port["hostAddress"]?.stringValue, let host = port["hostPort"]?.integerValue,
         let inside = port["cellPort"]?.integerValue, let hostPort = UInt16(exactly: host),
         let cellPort = UInt16(exactly: inside)
-      else { return nil }
+      else { return [] }
       var published = PublishedPort(
         hostAddress: address, hostPort: hostPort, cellPort: cellPort,
         transport: port["transport"]?.stringValue.flatMap(PublishedPort.Transport.init) ?? .tcp)
@@ -204,7 +205,10 @@ extension CellConfiguration {
       published.isHTTP = port["isHTTP"] == true
       published.clientAddress = port["clientAddress"]?.stringValue.flatMap(PublishedPort.ClientAddress.init)
       published.reachesLoopback = port["loopback"]?.boolValue
-      return published
+      return published.range(count: Int(clamping: port["count"]?.integerValue ?? 1))
+    }
+    exposure.binds = labelsFrom(json["propagation"]).compactMapValues { name in
+      Exposure.Bind.Propagation(rawValue: name).map { Exposure.Bind(propagation: $0, isReadOnlyBelow: true) }
     }
     replicaOf = json["replicaOf"]?.stringValue
     network = CellNetwork(json: json["network"])

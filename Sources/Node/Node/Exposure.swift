@@ -5,7 +5,7 @@ import Linux
 public struct Exposure: Sendable, Equatable {
   /// How a bind mount relates to the mounts below its source (mount_namespaces(7)).
   public struct Bind: Sendable, Equatable {
-    public enum Propagation: Sendable, Equatable { case none, fromNode, both }
+    public enum Propagation: String, Sendable { case none, fromNode, both }
 
     public var propagation: Propagation
     /// Whether read-only applies to them as well.
@@ -30,6 +30,9 @@ public struct Exposure: Sendable, Equatable {
   public var binds: [String: Bind] = [:]
 
   public init() {}
+
+  /// The propagation of the mounts that have one, by target.
+  var propagatingBinds: [String: Bind.Propagation] { binds.mapValues(\.propagation).filter { $0.value != .none } }
 
   /// - Parameter steps: a mount, and the masks in it.
   func adjust(_ steps: [MountStep]) -> [MountStep] {

@@ -25,7 +25,8 @@ struct HostSources {
       guard case .bind(let source, let target, let readOnly, let recursive, let keepsOwners) = mount else { continue }
       if cell.isLent(source) { continue }
       let field = cell.sourceFields[source] ?? "mounts.source"
-      let real = try resolve(source, isModest: readOnly && keepsOwners != true, in: cell, field: field)
+      let isModest = readOnly && keepsOwners != true && cell.exposure.propagatingBinds[target] == nil
+      let real = try resolve(source, isModest: isModest, in: cell, field: field)
       resolved.mounts[index] = .bind(
         source: try requireVisible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)
@@ -46,7 +47,8 @@ struct HostSources {
     where !cell.isLent(original) {
       let declared = cell.declaredSources[target] ?? original
       let field = cell.sourceFields[declared] ?? "mounts.source"
-      let real = try resolve(declared, isModest: readOnly && keepsOwners != true, in: cell, field: field)
+      let isModest = readOnly && keepsOwners != true && cell.exposure.propagatingBinds[target] == nil
+      let real = try resolve(declared, isModest: isModest, in: cell, field: field)
       guard real != original else { continue }
       guard let found = HostPath(at: declared), found.real == real else {
         throw .invalid(field: field, message: "\(declared) does not exist on the node")

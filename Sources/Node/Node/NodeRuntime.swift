@@ -1,3 +1,4 @@
+import Async
 import Dialer
 import System
 import Glibc
@@ -208,9 +209,24 @@ public actor NodeRuntime {
 
   /// Stops every process with its own signal and grace period, then removes the cells. Their configurations and logs
   /// are kept.
-  public func endWork() async {
+  ///
+  /// - Parameters:
+  ///   - predecessors: The outermost cells that must have ended before another one is stopped, by the id of that one.
+  ///   - timeout: The time after which all remaining cells are stopped, whatever they wait for.
+  public func endWork(after predecessors: [String: [String]] = [:], waitingAtMost timeout: Duration = .zero) async {
     let inside = Dictionary(grouping: cells.values) { $0.configuration.ancestors.last.flatMap { cells[$0]?.id } }
-    await inside[nil]?.endWork(inside: inside)
+    let outermost = inside[nil] ?? []
+    let ended = Dictionary(uniqueKeysWithValues: outermost.map { ($0.id, Latch()) })
+    await withDiscardingTaskGroup { group in
+      for cell in outermost {
+        let awaited = (predecessors[cell.id] ?? []).compactMap { ended[$0] }
+        group.addTask {
+          if !awaited.isEmpty { _ = try? await withTimeout(timeout) { for latch in awaited { try await latch.wait() } } }
+          await [cell].endWork(inside: inside)
+          ended[cell.id]?.open()
+        }
+      }
+    }
     cells = [:]
   }
 
@@ -270,6 +286,7 @@ public actor NodeRuntime {
   /// The configuration with the values that depend on this node: user ids, device files, and mount sources with resolved links.
   private func placed(_ configuration: CellConfiguration) throws(NodeError) -> CellConfiguration {
     var placed = try sources.resolved(configuration)
+    try placed.checkSharedMounts(hiding: sources.hidden, isRoot: context.isRoot)
     if context.isRoot, configuration.namespaces.contains(.user) { try users.assign(to: &placed, among: cells.values) }
     return placed
   }

@@ -20,9 +20,15 @@ extension Cell {
     return stage
   }
 
+  /// Returns the warnings for the cell's owner about its mounts.
+  nonisolated func mountNotice() -> String? {
+    let notices = [unmappedMountsNotice(), configuration.propagationNotice()].compactMap(\.self)
+    return notices.isEmpty ? nil : notices.joined(separator: "; ")
+  }
+
   /// Returns a warning for the cell's owner about writable mounts that the supervisor had to make without mapping their
   /// owners.
-  nonisolated func mountNotice() -> String? {
+  private nonisolated func unmappedMountsNotice() -> String? {
     guard configuration.mounts.contains(where: configuration.mayLoseOwners),
       let list = try? Files.read("\(context.directories.stage(id))/\(AI_UNMAPPED_FILE)")
     else { return nil }

@@ -12,7 +12,10 @@ extension NodeNeeds {
     writesToHost = !resource.writableMountSources.isEmpty
     for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }
     hasFixedAddress = spec.network.map { $0.address != nil || $0.others.contains { $0.address != nil } } ?? false
-    ports = spec.ports.map { "\($0.protocol == .udp ? "udp" : "tcp")/\($0.hostPort)" }
+    ports = spec.ports.flatMap { port in
+      let transport = port.protocol == .udp ? "udp" : "tcp"
+      return port.hostPorts.map { "\(transport)/\($0)" }
+    }
     if resource.kind == V1.Machine.kind || spec.isolation == .machine { features = [NodeNeeds.machines] }
   }
 }

@@ -45,12 +45,14 @@ extension ParsedArguments {
       let size = try RunOptions.size(fields["tmpfs-size"] ?? RunOptions.tmpfsSize, option: "mount", self)
       return .init(target: Self.mountPoint(target), permissions: DockerSyntax.Tmpfs.permissions(mode), tmpfs: size)
     case "bind":
-      guard ["private", "rprivate"].contains(fields["bind-propagation"] ?? "private") else {
-        throw invalid("bind-propagation=private or rprivate")
+      let propagation = fields["bind-propagation"] ?? "private"
+      guard V1.Cell.Spec.Mount.propagationWords.contains(propagation) else {
+        throw invalid("bind-propagation=" + V1.Cell.Spec.Mount.propagationWords.joined(separator: ", "))
       }
-      guard let mount = Self.bind(source, to: target, isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
+      guard var mount = Self.bind(source, to: target, isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
         throw invalid("a source that exists")
       }
+      mount.setPropagation(word: propagation)
       return mount
     default:
       guard ResourceName.isValid(source) else { throw invalid("the name of a volume as source, with a-z, 0-9 and -") }

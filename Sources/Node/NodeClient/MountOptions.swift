@@ -8,10 +8,13 @@ extension ParsedArguments {
   /// Parses the value of `--volume`: `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name that has no slash.
   public func mount(volume text: String, isAdministrator: Bool) throws -> V1.Cell.Spec.Mount {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    let options = parts.dropFirst(2).flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
+    var options = parts.dropFirst(2).flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
+    let propagations = options.map(String.init).filter(V1.Cell.Spec.Mount.propagationWords.contains)
+    guard propagations.count <= 1 else { throw refusal("volume", text, "one propagation, such as rslave") }
+    options.removeAll { propagations.contains(String($0)) }
     // The options for SELinux labels and for Docker Desktop's caches are accepted, but have no effect on cells.
     let acceptedOptions: Set<Substring> = [
-      "ro", "rw", "nocopy", "z", "Z", "private", "rprivate", "cached", "delegated", "consistent",
+      "ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent",
     ]
     guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), acceptedOptions.isSuperset(of: options),
       parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
@@ -23,13 +26,17 @@ extension ParsedArguments {
     }
     let isReadOnly = options.contains("ro")
     if !parts[0].contains("/"), !parts[0].hasPrefix(".") {
+      guard propagations.allSatisfy({ $0.hasSuffix("private") }) else {
+        throw refusal("volume", text, "a propagation only for a folder of the node, not for a volume")
+      }
       return .init(
         target: Self.mountPoint(parts[1]), mode: isReadOnly ? .readOnly : .readWrite, volume: parts[0],
         copy: options.contains("nocopy") ? false : nil)
     }
-    guard let mount = Self.bind(parts[0], to: parts[1], isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
+    guard var mount = Self.bind(parts[0], to: parts[1], isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
       throw refusal("volume", text, "a file or folder that exists")
     }
+    mount.setPropagation(word: propagations.first ?? "private")
     return mount
   }
 

@@ -130,7 +130,7 @@ public struct RunOptions {
     guard arguments.flag("publish-all") else { return }
     let given = cell.ports
     let exposed = try image.configuration.ports.flatMap(ports)
-    cell.ports = given + exposed.filter { port in !given.contains { $0.port == port.port } }
+    cell.ports = given + exposed.filter { port in !given.contains { $0.ports.contains(port.port) } }
   }
 
   private mutating func setRoot(_ image: String, pulls: Bool) {
@@ -149,7 +149,7 @@ public struct RunOptions {
     cell[.isolation] = arguments.value("isolation")?.json
     if arguments.flag("rm") { cell.autoRemove = true }
     let ports = try arguments.all("publish").flatMap(ports)
-    if !ports.isEmpty { cell.ports = ports }
+    if !ports.isEmpty { cell.ports = ports.withRanges }
     var mounts = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: isAdministrator) }
     mounts += try arguments.all("mount").map { try arguments.mount(fields: $0, isAdministrator: isAdministrator) }
     mounts += try arguments.all("tmpfs").map(tmpfsMount)

@@ -69,7 +69,7 @@ static void end_connection(uint32_t slot) {
 }
 
 void end_connections(const struct port *port) {
-  for (uint32_t slot = 0; slot < AI_CONNECTIONS_MAX; slot++)
+  for (uint32_t slot = 0; slot < AI_CONNECTIONS_MAX && cell.connection_count; slot++)
     if (connections[slot] && connections[slot]->port == port) end_connection(slot);
 }
 

@@ -77,6 +77,8 @@ struct port {
   char id[AI_ID_MAX + 1];
   int fd, is_wanted;
   uint16_t cell_port, flags;
+  uint32_t slot;
+  struct port *next;  // in its bucket of the index by id
 };
 
 union address {

@@ -316,30 +316,7 @@ static int make_link(int root, const struct ai_mount *mount) {
   return result;
 }
 
-// Bind mounts that stay connected to their sources. They are cloned before the mounts of this namespace become private.
-static struct {
-  const struct ai_mount *mount;
-  int tree;
-} connected[64];
-
-static int connect_mounts(const struct ai_setup *setup, struct failure *failure) {
-  size_t count = 0;
-  for (const struct ai_mount *mount = setup->mounts; mount < setup->mounts + setup->mount_count; mount++) {
-    struct mount_attr change = {.propagation = strstr(mount->options, AI_BIND_FOLLOWS) ? MS_SLAVE : 0};
-    if (mount->op != AI_MOUNT_BIND || (!change.propagation && !strstr(mount->options, AI_BIND_SHARES))) continue;
-    errno = E2BIG;
-    int tree = count < sizeof connected / sizeof connected[0] ? clone_tree(AT_FDCWD, mount->source, 1) : -1;
-    if (tree < 0 || syscall(SYS_mount_setattr, tree, "", AT_EMPTY_PATH | AT_RECURSIVE, &change, sizeof change))
-      return fail(failure, AI_STEP_MOUNT, mount->source);
-    connected[count].mount = mount;
-    connected[count++].tree = tree;
-  }
-  return 0;
-}
-
-static int clone_source(const struct ai_mount *mount, int recursive) {
-  for (size_t i = 0; i < sizeof connected / sizeof connected[0] && connected[i].mount; i++)
-    if (connected[i].mount == mount) return connected[i].tree;
+static int clone_path(const struct ai_mount *mount, int recursive) {
   if (!strstr(mount->options, "nosymlinks")) return clone_tree(AT_FDCWD, mount->source, recursive);
   // What is mounted is what was opened, whatever another cell puts at that path meanwhile (CVE-2021-25741).
   // Without O_DIRECTORY an automount point would be opened as it is, not mounted.
@@ -352,6 +329,33 @@ static int clone_source(const struct ai_mount *mount, int recursive) {
   close(source);
   errno = error;
   return tree;
+}
+
+// Bind mounts that stay connected to their sources. They are cloned before the mounts of this namespace become private.
+static struct {
+  const struct ai_mount *mount;
+  int tree;
+} connected[64];
+
+static int connect_mounts(const struct ai_setup *setup, struct failure *failure) {
+  size_t count = 0;
+  for (const struct ai_mount *mount = setup->mounts; mount < setup->mounts + setup->mount_count; mount++) {
+    struct mount_attr change = {.propagation = strstr(mount->options, AI_BIND_FOLLOWS) ? MS_SLAVE : 0};
+    if (mount->op != AI_MOUNT_BIND || (!change.propagation && !strstr(mount->options, AI_BIND_SHARES))) continue;
+    errno = E2BIG;
+    int tree = count < sizeof connected / sizeof connected[0] ? clone_path(mount, 1) : -1;
+    if (tree < 0 || syscall(SYS_mount_setattr, tree, "", AT_EMPTY_PATH | AT_RECURSIVE, &change, sizeof change))
+      return fail(failure, AI_STEP_MOUNT, mount->source);
+    connected[count].mount = mount;
+    connected[count++].tree = tree;
+  }
+  return 0;
+}
+
+static int clone_source(const struct ai_mount *mount, int recursive) {
+  for (size_t i = 0; i < sizeof connected / sizeof connected[0] && connected[i].mount; i++)
+    if (connected[i].mount == mount) return connected[i].tree;
+  return clone_path(mount, recursive);
 }
 
 // A mount of one file in memory. Its file system is kept for AI_FILES, and is seen nowhere in the cell.

@@ -10,6 +10,21 @@
 
 #include "CLinux.h"
 
+// Routes the UDP replies from a port of the cell. Consecutive ports share one rule. Returns 0 or -errno.
+static int route_replies(int netlink, uint16_t cell_port) {
+  static uint8_t routed[(UINT16_MAX + 1) / 8];  // one bit for each port
+  static uint16_t first, last;                  // the range of the latest rule
+  uint8_t bit = (uint8_t)(1 << cell_port % 8);
+  if (routed[cell_port / 8] & bit) return 0;
+  uint16_t start = first && cell_port == last + 1 ? first : cell_port;
+  int error = clinux_open_entry_for_datagrams(netlink, start, cell_port);
+  if (error) return error;
+  routed[cell_port / 8] |= bit;
+  first = start;
+  last = cell_port;
+  return 0;
+}
+
 // Sets up the routes for the entry and stand-in addresses, if a port's flags need them. Returns 0 on success.
 int open_entry(uint16_t flags, uint16_t cell_port) {
   static int is_open;
@@ -21,7 +36,7 @@ int open_entry(uint16_t flags, uint16_t cell_port) {
   if (netlink < 0) return -1;
   int error = is_open || flags & AI_PORT_GUEST ? 0 : clinux_open_entry(netlink, 0);
   is_open = !error;
-  if (!error && flags & AI_PORT_DATAGRAMS) error = clinux_open_entry_for_datagrams(netlink, cell_port);
+  if (!error && flags & AI_PORT_DATAGRAMS) error = route_replies(netlink, cell_port);
   close(netlink);
   errno = -error;
   return error;

@@ -16,6 +16,9 @@ public struct Command: Sendable {
   public var isHidden: Bool
   /// After its operands, the first word that is none of its options begins a command, as if `--` stood before it.
   public var runsCommand: Bool
+  /// What to use instead of the subcommands and options that other programs have, by word, such as `stats` or `--all`.
+  /// The key ``anyOperand`` stands for an argument that the command does not take.
+  public var alternatives: [String: String] = [:]
   /// Returns the exit status; `nil` for a command that only groups others.
   public var run: (@Sendable (ParsedArguments) async throws -> Int32)?
 
@@ -37,8 +40,36 @@ public struct Command: Sendable {
     self.run = run
   }
 
+  /// The key in ``alternatives`` for an unexpected argument.
+  public static let anyOperand = "OPERAND"
+  /// Words that stand for each other in every command that has only some of them.
+  private static let synonyms = [["list", "ls"], ["delete", "remove", "rm"]]
+
   func subcommand(_ word: String) -> Command? {
-    subcommands.first { $0.name == word } ?? subcommands.first { $0.aliases.contains(word) }
+    if let named = subcommands.first(where: { $0.name == word }) { return named }
+    if let aliased = subcommands.first(where: { $0.aliases.contains(word) }) { return aliased }
+    let words = Self.synonyms.first { $0.contains(word) } ?? []
+    return subcommands.first { words.contains($0.name) }
+  }
+
+  /// Returns the command with advice for words that it does not accept.
+  ///
+  /// - Parameter alternatives: The advice, by words that are separated by spaces.
+  public func advising(_ alternatives: KeyValuePairs<String, String>) -> Command {
+    var command = self
+    for (words, advice) in alternatives {
+      for word in words.split(separator: " ") { command.alternatives[String(word)] = advice }
+    }
+    return command
+  }
+
+  /// Returns the command under another name, at which help does not list it.
+  public func hidden(as name: String) -> Command {
+    var command = self
+    command.name = name
+    command.aliases = []
+    command.isHidden = true
+    return command
   }
 }
 

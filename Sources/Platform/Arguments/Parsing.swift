@@ -40,15 +40,17 @@ extension Command {
         let name = String(text.prefix { $0 != "=" })
         let inlineValue = text.firstIndex(of: "=").map { String(text[text.index(after: $0)...]) }
         guard let option = options.first(where: { $0.names.contains(name) }) else {
-          throw parsed.error("unknown option --\(name)" + Command.suggestion(name, options.map(\.name), prefix: "--"))
+          let hint = command.advice(for: "--\(name)") ?? Command.suggestion(name, options.map(\.name), prefix: "--")
+          throw parsed.error("unknown option --\(name)" + hint)
         }
         try parsed.take(option, "--\(name)", inlineValue, arguments, &index)
       } else if argument.hasPrefix("-"), argument.count > 1 {
-        try parsed.takeShort(argument.dropFirst(), options, arguments, &index)
+        try parsed.takeShort(argument.dropFirst(), options, of: command, arguments, &index)
       } else if positional.isEmpty, !command.subcommands.isEmpty {
         guard let next = command.subcommand(argument) else {
           let names = command.subcommands.filter { !$0.isHidden }.map(\.name)
-          throw parsed.error("unknown command \(argument)" + Command.suggestion(argument, names, prefix: ""))
+          let hint = command.advice(for: argument) ?? Command.suggestion(argument, names, prefix: "")
+          throw parsed.error("unknown command \(argument)" + hint)
         }
         command = next
         parsed.path.append(next.name)
@@ -63,9 +65,12 @@ extension Command {
     }
     guard command.run != nil else { throw parsed.error("a subcommand is missing") }
     for option in options { parsed.defaults[option.name] = option.defaultValue }
-    try parsed.assign(positional, to: command.operands)
+    try parsed.assign(positional, to: command)
     return .run(command, parsed)
   }
+
+  /// Returns what to use instead of a word, as the end of an error message.
+  fileprivate func advice(for word: String) -> String? { alternatives[word].map { "; \($0)" } }
 
   /// `; did you mean X?` with the closest of `names`, or an empty string.
   static func suggestion(_ word: String, _ names: [String], prefix: String) -> String {
@@ -87,7 +92,7 @@ extension ParsedArguments {
   public func replacingOperands(_ words: [String], for command: Command) throws(UsageError) -> ParsedArguments {
     var arguments = self
     arguments.operands = [:]
-    try arguments.assign(words, to: command.operands)
+    try arguments.assign(words, to: command)
     return arguments
   }
 
@@ -116,12 +121,12 @@ extension ParsedArguments {
   }
 
   fileprivate mutating func takeShort(
-    _ letters: Substring, _ options: [Option], _ arguments: [String], _ index: inout Int
+    _ letters: Substring, _ options: [Option], of command: Command, _ arguments: [String], _ index: inout Int
   ) throws(UsageError) {
     var letters = letters
     while let letter = letters.popFirst() {
       // The letter of a subcommand hides that of its parent, as in `compose -f FILE logs -f`.
-      guard let option = options.last(where: { $0.short == letter }) else { throw error("unknown option -\(letter)") }
+      guard let option = options.last(where: { $0.short == letter }) else { throw error("unknown option -\(letter)" + (command.advice(for: "-\(letter)") ?? "")) }
       if option.kind == .flag {
         try take(option, "-\(letter)", nil, arguments, &index)
       } else {
@@ -131,9 +136,9 @@ extension ParsedArguments {
     }
   }
 
-  fileprivate mutating func assign(_ words: [String], to operands: [Operand]) throws(UsageError) {
+  fileprivate mutating func assign(_ words: [String], to command: Command) throws(UsageError) {
     var words = words[...]
-    for operand in operands {
+    for operand in command.operands {
       switch operand.count {
       case .one, .optional:
         if let word = words.popFirst() {
@@ -149,6 +154,6 @@ extension ParsedArguments {
         words = []
       }
     }
-    if let extra = words.first { throw error("unexpected argument \(extra)") }
+    if let extra = words.first { throw error("unexpected argument \(extra)" + (command.advice(for: Command.anyOperand) ?? "")) }
   }
 }

@@ -92,15 +92,36 @@ static int add_reply_rules(int netlink, uint8_t family, uint32_t priority) {
   return error;
 }
 
-// Routes UDP replies by their ports. A server that listens on all addresses sends datagrams without choosing a source
-// address, so only the ports identify them as replies. A `port` of 0 matches every source port.
-static int add_datagram_rule(int netlink, uint8_t family, uint32_t priority, uint16_t port) {
+// Returns the request for a rule that routes UDP replies by their ports. A server that listens on all addresses sends
+// datagrams without choosing a source address, so only the ports identify them as replies. A `first` of 0 matches every
+// source port.
+static struct request datagram_rule(uint8_t family, uint32_t priority, uint16_t first, uint16_t last) {
   struct request request = rule_request(family, priority);
   add_attribute(&request, FRA_IP_PROTO, &(uint8_t){IPPROTO_UDP}, 1);
   uint16_t client_ports[] = {CLINUX_FLOW_PORT_FIRST, CLINUX_FLOW_PORT_FIRST + CLINUX_FLOW_PORTS - 1};
   add_attribute(&request, FRA_DPORT_RANGE, client_ports, sizeof client_ports);
-  if (port) add_attribute(&request, FRA_SPORT_RANGE, (uint16_t[]){port, port}, 4);
+  if (first) add_attribute(&request, FRA_SPORT_RANGE, (uint16_t[]){first, last}, 4);
+  return request;
+}
+
+static int add_datagram_rule(int netlink, uint8_t family, uint32_t priority, uint16_t first, uint16_t last) {
+  struct request request = datagram_rule(family, priority, first, last);
   return submit(netlink, &request);
+}
+
+// Adds the rule for a range of ports, and removes the one that lacked its last port. The kernel tries all rules for each
+// packet, so a range must not have a rule for each port.
+static int extend_datagram_rule(int netlink, uint8_t family, uint16_t first, uint16_t last) {
+  // The kernel accepts no range that includes port 65535.
+  if (last == UINT16_MAX) return add_datagram_rule(netlink, family, BEFORE_MAIN + 2, 0, 0);
+  int error = add_datagram_rule(netlink, family, BEFORE_MAIN + 1, first, last);
+  if (error || first == last) return error;
+  struct request removal = datagram_rule(family, BEFORE_MAIN + 1, first, (uint16_t)(last - 1));
+  removal.header.nlmsg_type = RTM_DELRULE;
+  removal.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+  // If this fails, the shorter rule is merely redundant.
+  submit(netlink, &removal);
+  return 0;
 }
 
 // Sets up one address family in a cell, or in the jail of a machine if `tap` is the link to its guest.
@@ -127,7 +148,7 @@ static int open_guest(int netlink, uint8_t family, uint32_t link, const char *ja
   int error = add_local_route(netlink, family, family == AF_INET ? CLINUX_ENTRY : CLINUX_ENTRY_6, LOOPBACK_LINK);
   if (!error) error = submit(netlink, &reply_route);
   if (!error) error = add_reply_rules(netlink, family, AFTER_MAIN);
-  return error ? error : add_datagram_rule(netlink, family, AFTER_MAIN + 1, 0);
+  return error ? error : add_datagram_rule(netlink, family, AFTER_MAIN + 1, 0, 0);
 }
 
 // The functions that set up both families ignore IPv6 errors, because a kernel may lack IPv6. Clients then arrive over
@@ -137,9 +158,9 @@ int clinux_open_entry(int netlink, uint32_t tap) {
   return open_entry(netlink, AF_INET, tap);
 }
 
-int clinux_open_entry_for_datagrams(int netlink, uint16_t port) {
-  add_datagram_rule(netlink, AF_INET6, BEFORE_MAIN + 1, port);
-  return add_datagram_rule(netlink, AF_INET, BEFORE_MAIN + 1, port);
+int clinux_open_entry_for_datagrams(int netlink, uint16_t first, uint16_t last) {
+  extend_datagram_rule(netlink, AF_INET6, first, last);
+  return extend_datagram_rule(netlink, AF_INET, first, last);
 }
 
 // Adds an IPv6 address to the loopback interface, because IPv6 accepts only an address of an interface as a source. The

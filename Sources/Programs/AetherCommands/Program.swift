@@ -39,8 +39,30 @@ public enum Program {
         ),
         .value("ca", nil, "FILE", "The daemon's CA certificate, in PEM", completion: .files),
         .value("owner", nil, "NAME", "Act on this owner's resources; needs the admin role or an access rule"),
-      ], subcommands: subcommands)
+      ], subcommands: subcommands
+    ).advising(dockerAlternatives)
   }
+
+  /// What to use instead of the commands of Docker that Aether does not have.
+  private static let dockerAlternatives: KeyValuePairs<String, String> = [
+    "container": "leave this word out: aether ps, run, exec, logs, start, stop, restart, inspect and rm act on containers",
+    "ls list": "aether ps lists workloads, and aether get KIND lists the resources of a kind",
+    "stats": "use aether top",
+    "info": "use aether version and aether doctor",
+    "create": "use aether run -d, or aether apply -f FILE",
+    "kill": "use aether stop, or aether reload to send the reload signal",
+    "attach": "use aether logs -f, or aether exec",
+    "port": "aether ps shows the published ports",
+    "pause unpause": "set spec.paused of a cell with aether edit",
+    "update": "use aether edit, or aether apply -f FILE",
+    "load import": "use aether image import FILE",
+    "commit": "write a Containerfile, and use aether image build",
+    "export": "aether cp copies the files of a container, and aether image export saves an image",
+    "buildx builder": "use aether image build; aether image prune erases the build cache",
+    "context": "use aether config",
+    "service stack": "use aether compose, or a pod with replicas",
+    "logout": "aether secret delete NAME removes the login to a registry, and aether config manages those to daemons",
+  ]
 
   /// The headings of the help, with their commands in order.
   private static let groups: KeyValuePairs<String, String> = [
@@ -48,8 +70,8 @@ public enum Program {
     "control workloads": "start stop restart reload scale rollout wait",
     "inspect and change any resource": "get describe events watch edit diff delete explain",
     "kinds of workloads": "job machine agent app automaton swarm device firmware",
-    "images and data": "image volume secret backup trash",
-    "administration": "doctor node host user quota pki audit alert",
+    "images and data": "image volume network secret backup trash",
+    "administration": "doctor system node host user quota pki audit alert",
     "connect": "login config console mcp aurae discover completion version",
   ]
 

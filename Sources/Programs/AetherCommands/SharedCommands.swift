@@ -21,6 +21,7 @@ extension Command {
     }
     command.discussion = [discussion, other.discussion].filter { !$0.isEmpty }.joined(separator: "\n\n")
     command.options += other.options.filter { option in !options.contains { $0.name == option.name } }
+    command.alternatives.merge(other.alternatives) { own, _ in own }
     command.subcommands = Command.joined(subcommands + other.subcommands)
     guard let first = run, let second = other.run else { return command }
     command.operands = other.operands

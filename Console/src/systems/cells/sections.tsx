@@ -3,11 +3,12 @@ import type { Resource } from "aether";
 import { href } from "@/data/route";
 import { statusOf } from "@/data/status";
 import { useResources } from "@/data/store";
-import { bytes, type Column, columnOf, Facts, label, nameColumn, Section, Table } from "@/ui";
+import { bytes, type Column, columnOf, Facts, label, nameColumn, portRange, Section, Table } from "@/ui";
 
 interface Port {
   port: number;
   hostPort: number;
+  count?: number;
   hostAddress?: string;
   protocol?: string;
 }
@@ -46,12 +47,12 @@ export function limitsText(limits: Record<string, unknown> = {}): string {
   }).join(", ");
 }
 
-export const hostPortText = ({ hostAddress = "127.0.0.1", hostPort }: Port) =>
-  `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${hostPort}`;
+export const hostPortText = ({ hostAddress = "127.0.0.1", hostPort, count }: Port) =>
+  `${hostAddress.includes(":") ? `[${hostAddress}]` : hostAddress}:${portRange(hostPort, count)}`;
 
 const portColumns: Column<Port>[] = [
   { title: "On the node", cell: hostPortText },
-  { title: "In the cell", width: 90, cell: ({ port }) => port },
+  { title: "In the cell", width: 120, cell: ({ port, count }) => portRange(port, count) },
   { title: "Protocol", width: 90, cell: ({ protocol = "tcp" }) => protocol },
 ];
 

@@ -3,7 +3,7 @@ import { useFetch } from "@/data/fetch";
 import { href } from "@/data/route";
 import { specOf, statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
-import { Age, bytes, duration, Facts, Figure, Section, time } from "@/ui";
+import { Age, bytes, duration, Facts, Figure, portRange, Section, time } from "@/ui";
 
 const size = (amount: string | number) =>
   typeof amount === "number" ? bytes(amount) : amount.replace(/(\d)([KMGT]i)$/, "$1 $2B");
@@ -18,8 +18,8 @@ export default function Summary({ resource }: ResourceProps) {
     { version: revision, every: 15_000 },
   );
   const used = data?.items.find((item) => item.kind === "Machine" && item.name === name);
-  const ports = spec.ports?.map(({ hostAddress, hostPort, port, protocol }) =>
-    `${hostAddress}:${hostPort} → ${port}/${protocol}`
+  const ports = spec.ports?.map(({ hostAddress, hostPort, port, count, protocol }) =>
+    `${hostAddress}:${portRange(hostPort, count)} → ${portRange(port, count)}/${protocol}`
   );
   return (
     <>

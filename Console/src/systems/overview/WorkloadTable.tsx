@@ -5,6 +5,7 @@ import { can } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { connection } from "@/data/store";
 import { healthTones, type Workload } from "@/data/workloads";
+import { OtherOwnersWorkloads } from "@/parts/OtherOwners";
 import { BulkActions, hasBulkActions, targetName } from "@/shell/BulkActions";
 import { readableKinds } from "@/shell/places";
 import { registry } from "@/shell/registry";
@@ -162,6 +163,7 @@ export function WorkloadTable({ rows, error, filter, kind }: WorkloadTableProps)
   return (
     <>
       {connectionState === "live" && <Problem error={error} />}
+      <OtherOwnersWorkloads />
       <BulkActions selection={selection} targetOf={(row) => row} />
       <Table
         label="Workloads"

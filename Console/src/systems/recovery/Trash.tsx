@@ -8,6 +8,7 @@ import { useParameter } from "@/data/route";
 import { can, session } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { changes, resourceOf, resourcesOf } from "@/data/store";
+import { OtherOwnersTrash } from "@/parts/OtherOwners";
 import { trashNote } from "@/shell/deletion";
 import { Filter } from "@/shell/KindList";
 import { useDialog } from "@/systems/admin/forms";
@@ -138,6 +139,7 @@ export default function Trash() {
       {!!data?.unreachable.length && (
         <Notice tone="warn">The trash of unreachable nodes is not listed: {data.unreachable.join(", ")}.</Notice>
       )}
+      <OtherOwnersTrash />
       <SelectionBar selection={selection}>
         <Button onClick={eraseSelected}>Erase</Button>
       </SelectionBar>

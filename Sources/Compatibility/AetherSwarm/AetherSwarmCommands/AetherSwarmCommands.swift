@@ -48,13 +48,15 @@ public enum AetherSwarmCommands {
     return 0
   }
 
-  private static let list = Command("list", "List the swarms on this node", options: [SwarmClient.output]) {
+  private static let list = Command("list", "List the swarms on this node", options: [SwarmClient.output, OwnerScope.option]) {
     arguments in
+    let scope = try OwnerScope(arguments)
     var items: [JSON] = []
-    for resource in V1.ResourceList(try await APIClient(arguments).call("GET", "/v1/swarms")).items {
+    for resource in V1.ResourceList(try await scope.reader.call("GET", "/v1/swarms")).items {
+      let client = scope.isAll ? scope.client.acting(for: APIClient.segment(resource.metadata.owner)) : scope.client
       var state: V1.SwarmState?
       do {
-        state = try await SwarmClient(arguments, name: resource.metadata.name).state()
+        state = try await SwarmClient(name: resource.metadata.name, client).state()
       } catch let error as APIError where [.unavailable, .notFound].contains(error.code) {}
       let absence: JSON = Fetched<V1.Swarm>(answer: resource).spec.stopped == true ? "stopped" : "unavailable"
       items.append(
@@ -62,14 +64,16 @@ public enum AetherSwarmCommands {
           "name": resource.metadata[.name], "status": state.map { $0.quorum ? "running" : "no quorum" } ?? absence,
           "members": state.map { .count($0.members.count) }, "voters": state.map { .count($0.voters.count) },
           "open": state?[.open], "createdAt": resource.metadata[.createdAt],
-        ]))
+        ]).with(["owner": scope.isAll ? resource.metadata[.owner] : .none]))
     }
     let rows = items.map { item in
-      ["name", "status", "members", "voters", "open"].map { Reports.shown(item[$0]) } + [Reports.age(item["createdAt"])]
+      let cells = ["name", "status", "members", "voters", "open"].map { Reports.shown(item[$0]) }
+      return scope.cells(owner: item["owner"]?.stringValue, cells + [Reports.age(item["createdAt"])])
     }
     try Output.write(
       ["items": .array(items)], arguments,
-      or: Reports.table(["NAME", "STATUS", "MEMBERS", "VOTERS", "OPEN", "AGE"], rows))
+      or: Reports.table(scope.cells(owner: "OWNER", ["NAME", "STATUS", "MEMBERS", "VOTERS", "OPEN", "AGE"]), rows))
+    if !arguments.isGiven("output") { await scope.noteOtherOwners(have: "swarms", of: ["swarms"]) }
     return 0
   }
 

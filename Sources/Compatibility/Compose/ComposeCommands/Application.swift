@@ -26,6 +26,11 @@ struct Application: ProjectAPI {
     _ = try await client.call("GET", "/v1/version")
   }
 
+  init(name: String, client: APIClient) {
+    self.name = name
+    self.client = client
+  }
+
   func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON {
     try await client.call(method, path, body: body)
   }

@@ -67,6 +67,8 @@ enum ContainerList {
     let image: String?
     let health: String?
     let restarts: Int64
+    /// What keeps the container from starting with its node, such as a dependency that is not healthy.
+    private let wait: String?
     private let lastExitStatus: Int64?
     private let ports: [V1.Pod.Spec.Port]
 
@@ -92,6 +94,7 @@ enum ContainerList {
       } else {
         health = process?.isHealthStarting == true ? "starting" : "unhealthy"
       }
+      wait = process?.status.reason == "WaitingForDependency" ? process?.message : nil
       lastExitStatus = (process?.status.lastExit).map { Int64($0.status) }
       restarts = process?.status.restarts ?? 0
       ports = service == pod.services.first ? pod.resource.spec.ports : []
@@ -99,9 +102,9 @@ enum ContainerList {
 
     private var exitCode: Int64? { state == "exited" || state == "restarting" ? lastExitStatus : nil }
 
-    /// The state followed by the health or the exit code, such as `running (healthy)`.
+    /// The state followed by the health, the exit code or what it waits for, such as `running (healthy)`.
     var status: String {
-      let detail = health ?? exitCode.map { String($0) }
+      let detail = health ?? exitCode.map { String($0) } ?? wait.map(Readable.whole)
       return state + (detail.map { " (\($0))" } ?? "")
     }
 
@@ -123,7 +126,7 @@ enum ContainerList {
         } else if address.contains(":") {
           address = "[\(address)]"
         }
-        return "\(address):\(port.hostPort)->\(port.port)/\(port.protocol)"
+        return "\(address):\(port.hostPorts.portText)->\(port.ports.portText)/\(port.protocol)"
       }
     }
 
@@ -136,11 +139,13 @@ enum ContainerList {
 
     /// Returns ``json`` together with the members that Docker Compose prints.
     func dockerJSON(of project: String) -> JSON {
-      let publishers = ports.map { (port: V1.Pod.Spec.Port) -> JSON in
-        [
-          "URL": .string(port.dockerAddress), "TargetPort": .integer(port.port),
-          "PublishedPort": .integer(port.hostPort), "Protocol": .string(port.transport),
-        ]
+      let publishers = ports.flatMap { (port: V1.Pod.Spec.Port) in
+        zip(port.ports, port.hostPorts).map { (target: Int64, published: Int64) -> JSON in
+          [
+            "URL": .string(port.dockerAddress), "TargetPort": .integer(target),
+            "PublishedPort": .integer(published), "Protocol": .string(port.transport),
+          ]
+        }
       }
       let name = JSON.string(cell ?? "")
       let code: Int64 = state == "running" ? 0 : lastExitStatus ?? 0

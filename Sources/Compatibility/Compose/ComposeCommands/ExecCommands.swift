@@ -111,7 +111,9 @@ enum ExecCommands {
         try Output.write(name + "\n")
         return 0
       }
-      let message: JSON = ["name": .string(name), "cell": cell.json, "process": process.json]
+      let message: JSON = [
+        "name": .string(name), "labels": run.labels(in: application).json, "cell": cell.json, "process": process.json,
+      ]
       let attachment = try await Attachment(
         "/v1/runs", hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client)
       try await attachment.socket.send(message.text())

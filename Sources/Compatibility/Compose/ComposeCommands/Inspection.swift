@@ -40,6 +40,7 @@ enum Inspection {
       format, .flag("all", "a", "Include stopped projects and containers"),
       .flag("quiet", "q", "Print only the project names"),
       .value("filter", nil, "name=PATTERN", "Only names that match a regular expression", isRepeatable: true),
+      OwnerScope.option,
     ]
   ) { arguments in
     let patterns = try arguments.all("filter").map { (text: String) -> Regex<AnyRegexOutput> in
@@ -48,15 +49,11 @@ enum Inspection {
       }
       return pattern
     }
-    let application = try await Application("", arguments)
-    let resources = try await application.listAll(V1.Pod.self)
-    let processes = Dictionary(grouping: try await application.listAll(V1.Process.self)) { $0.label("aether/pod") }
-    let pods = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
-    let projects = Dictionary(grouping: pods) { $0.resource.label(Names.projectLabel) }
-    var table = Table(["NAME", "STATUS", "CONFIG FILES"])
+    let scope = try OwnerScope(arguments)
+    var table = Table(scope.cells(owner: "OWNER", ["NAME", "STATUS", "CONFIG FILES"]))
     var names = ""
     var items: [JSON] = []
-    for (name, pods) in projects.sorted(by: { $0.key < $1.key }) where !name.isEmpty {
+    for (owner, name, pods) in try await allProjects(in: scope) {
       let states = pods.flatMap(ContainerList.Row.all).map(\.dockerState).filter {
         arguments.flag("all") || $0 == "running" || $0 == "restarting"
       }
@@ -66,12 +63,30 @@ enum Inspection {
       var seen = Set<Substring>()
       let paths = pods.flatMap { $0.resource.annotation(PodUpdate.filesAnnotation).split(separator: ",") }
       let files = paths.filter { seen.insert($0).inserted }.joined(separator: ",").nonEmpty ?? "N/A"
-      table.add([name, status, files])
+      table.add(scope.cells(owner: owner, [name, status, files]))
       names += name + "\n"
-      items.append(["Name": .string(name), "Status": .string(status), "ConfigFiles": .string(files)])
+      let item: JSON = ["Name": .string(name), "Status": .string(status), "ConfigFiles": .string(files)]
+      items.append(item.with(["Owner": owner?.json]))
     }
     try writeList(items, quietText: names, table: table, arguments)
+    if !arguments.flag("quiet"), !arguments.wantsJSON {
+      await scope.noteOtherOwners(have: "projects", of: ["pods"], selector: Names.projectLabel)
+    }
     return 0
+  }
+
+  /// Returns the pods of each project, sorted by owner and name. The owner is `nil` unless all owners are listed.
+  private static func allProjects(in scope: OwnerScope) async throws -> [(owner: String?, name: String, pods: [Pod])] {
+    var projects: [(owner: String?, name: String, pods: [Pod])] = []
+    for (owner, client) in try await scope.readers(of: "pods") {
+      let application = Application(name: "", client: client)
+      let resources = try await application.listAll(V1.Pod.self)
+      let processes = Dictionary(grouping: try await application.listAll(V1.Process.self)) { $0.label("aether/pod") }
+      let pods = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
+      let byProject = Dictionary(grouping: pods) { $0.resource.label(Names.projectLabel) }
+      projects += byProject.filter { !$0.key.isEmpty }.sorted { $0.key < $1.key }.map { (owner, $0.key, $0.value) }
+    }
+    return projects
   }
 
   static let port = Command(
@@ -91,14 +106,14 @@ enum Inspection {
     _ = try await application.replicas(of: service, arguments)
     let ports = try await application.pods(of: [service]).flatMap(\.resource.spec.ports)
     let transport = arguments.value("protocol") ?? ""
-    guard let port = ports.first(where: { $0.port == Int64(number) && $0.transport == transport }) else {
-      let others = ports.map { "\($0.port)/\($0.transport)" }.joined(separator: ", ").nonEmpty ?? "none"
+    guard let port = ports.first(where: { $0.ports.contains(Int64(number)) && $0.transport == transport }) else {
+      let others = ports.map { "\($0.ports.portText)/\($0.transport)" }.joined(separator: ", ").nonEmpty ?? "none"
       throw APIError(.notFound, "service \(service) does not publish \(number)/\(transport); it publishes \(others)")
     }
     let address = port.dockerAddress.contains(":") ? "[\(port.dockerAddress)]" : port.dockerAddress
+    let hostPort = port.hostPort + Int64(number) - port.port
     try Output.write(
-      ["address": .string(port.dockerAddress), "port": .integer(port.hostPort)], arguments,
-      or: "\(address):\(port.hostPort)\n")
+      ["address": .string(port.dockerAddress), "port": .integer(hostPort)], arguments, or: "\(address):\(hostPort)\n")
     return 0
   }
 

@@ -78,12 +78,14 @@ struct OneOffContainer {
     _ name: String, _ cell: V1.Cell.Spec, _ command: V1.Process.Spec, like container: V1.Pod.Spec.Container,
     in application: Application
   ) async throws {
-    let metadata = V1.Manifest.Metadata(
-      name: name, labels: [Names.projectLabel: application.name, Self.label: service])
+    let metadata = V1.Manifest.Metadata(name: name, labels: labels(in: application))
     var process = command.with([.stop: container[.stop], .log: container[.log], .stdinOpen: container[.stdinOpen]])
     process.restart.policy = .never
     if arguments.flag("tty") || container.tty { process.tty = true }
     let spec = arguments.flag("rm") ? cell : cell.without(.autoRemove)
     try await RunCommand.declare(metadata, spec, process, application.client)
   }
+
+  /// Returns the labels of the container's cell. They make it a member of the project, also for DNS.
+  func labels(in application: Application) -> V1.Labels { [Names.projectLabel: application.name, Self.label: service] }
 }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposePlanning
+import ComposeTranslation
 import ContainersSchema
 import JSON
 import Linux
@@ -15,8 +16,17 @@ enum ServiceCommands {
   ) { arguments in
     let grace = try arguments.graceSeconds()
     let scope = try await Scope(arguments)
-    try await scope.application.stop(scope.ownPods(), services: scope.named, grace: grace)
+    try await stop(scope.ownPods(), services: scope.named, grace: grace, in: scope.application)
     return 0
+  }
+
+  /// Stops services in reverse dependency order, also where one depends on another only through a third that goes on.
+  ///
+  /// - Parameter services: The services to stop. An empty list means all services of the pods.
+  private static func stop(_ pods: [Pod], services: [String], grace: Int64?, in application: Application) async throws {
+    let chosen = pods.flatMap(\.services).filter { services.isEmpty || services.contains($0) }
+    guard !chosen.isEmpty else { return }
+    try await application.stop(application.pods(), services: chosen, grace: grace)
   }
 
   static let kill = Command(
@@ -69,21 +79,31 @@ enum ServiceCommands {
       }
       let all = try await application.pods()
       let chosen = arguments.flag("no-deps") ? given : all.reached(from: given, byRestart: action == "restart")
-      let steps = all.map { pod in
-        let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
-        return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
+      let dependencies = all.dependencies(among: chosen)
+      func services(of pod: Pod) -> [String] {
+        pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
+      }
+      let pods = all.filter { chosen.contains($0.name) }
+      // A service stops before what it depends on restarts. The others restart in one step, so that they come back
+      // even if this command is interrupted.
+      let stopped = action == "restart" ? pods.filter { dependencies[$0.name]?.isEmpty == false } : []
+      try await stop(stopped, services: stopped.flatMap(services), grace: grace, in: application)
+      let steps = pods.map { pod in
+        let services = services(of: pod)
+        let wasStopped = stopped.contains { $0.name == pod.name }
+        return Startup.Step(pod: pod.name, services: services, dependencies: dependencies[pod.name] ?? []) { _ in
           if pod.resource.spec.stopped == true {
             _ = try await application.client.call(
               "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
             return true
           }
           let processes = pod.processes(of: services, toRestart: action == "restart")
-          try await application.control(action, processes, of: pod, grace: grace)
+          try await application.control(wasStopped ? "start" : action, processes, of: pod, grace: grace)
           return !processes.isEmpty
         }
       }
       var startup = Startup(application, timeout: timeout)
-      try await startup.run(steps.only { chosen.contains($0.pod) }, goal: arguments.flag("wait") ? .healthy : .started)
+      try await startup.run(steps, goal: arguments.flag("wait") ? .healthy : .started)
       return 0
     }
   }
@@ -109,5 +129,25 @@ enum ServiceCommands {
       try await DownCommand.run(scope, arguments, removesOrphans: true, grace: nil)
     }
     return exits.map(\.1).first { $0 != 0 } ?? 0
+  }
+}
+
+extension [Pod] {
+  /// Returns the dependencies of the chosen pods on each other, by pod. They include those that lead through pods that
+  /// are not chosen. The array must be in start order.
+  fileprivate func dependencies(among chosen: Set<String>) -> [String: [Dependency]] {
+    var found: [String: [Dependency]] = [:]
+    for pod in self {
+      var list: [Dependency] = []
+      // A pod that comes later is in a cycle with this one, and is not waited for.
+      for dependency in pod.dependencies where found[dependency.pod] != nil {
+        for var next in chosen.contains(dependency.pod) ? [dependency] : found[dependency.pod] ?? [] {
+          next.isRequired = next.isRequired && dependency.isRequired
+          if !list.contains(next) { list.append(next) }
+        }
+      }
+      found[pod.name] = list
+    }
+    return found
   }
 }

@@ -103,7 +103,7 @@ public enum ShortSyntax {
   }
 
   /// Of one service, with its ranges counted out.
-  private static let portCountMax = 1024
+  private static let portCountMax = 20_000
 
   /// `[[ADDRESS:][PUBLISHED]:]TARGET[/PROTOCOL]`; a range gives an item for each port. What cannot be read is left as
   /// text, so that it is reported in its own place.

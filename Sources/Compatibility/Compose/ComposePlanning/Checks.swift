@@ -96,7 +96,7 @@ extension Surroundings {
   /// Asks the daemon whether the caller is an administrator, and which host ports the existing pods publish.
   package mutating func load(from api: some ProjectAPI) async throws {
     isAdministrator = V1.Caller(try await api.call("GET", "/v1/caller", body: .none)).roles.contains("admin")
-    for pod in try await api.listAll(V1.Pod.self) { ports[pod.name] = Set(pod.spec.ports.map(\.hostPort)) }
+    for pod in try await api.listAll(V1.Pod.self) { ports[pod.name] = Set(pod.spec.ports.flatMap(\.hostPorts)) }
   }
 }
 

@@ -82,6 +82,7 @@ extension Translation {
     Unsupported.report(item, Unsupported.ofMounts, &findings)
     let (source, target) = (item["source"]?.text ?? "", Paths.resolved(item["target"]?.text ?? ""))
     let isReadOnly = item["read_only"]?.flag == true
+    let propagation = propagation(of: item)
     switch item["type"]?.text {
     case "bind":
       if ["docker.sock", "podman.sock", "containerd.sock"].contains(where: source.hasSuffix) {
@@ -99,11 +100,12 @@ extension Translation {
           findings.error(item.place, "\(source) does not exist; create it, or write bind: {create_host_path: true}")
         }
       }
-      return bind(source, target, isReadOnly: isReadOnly)
+      return bind(source, target, isReadOnly: isReadOnly, propagation: propagation)
     case "volume":
       if let folder = folder(of: project.declarations["volumes"]?[source]) {
         if project.isUpload { checkUpload(mounts: folder, at: item.place) }
-        return bind(Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder), target, isReadOnly: isReadOnly)
+        let path = Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder)
+        return bind(path, target, isReadOnly: isReadOnly, propagation: propagation)
       }
       if source.isEmpty, service.replicas > 1 { findings.warn(item.place, "the replicas share this volume") }
       return Mount(fields: [
@@ -135,11 +137,26 @@ extension Translation {
     }
   }
 
-  private func bind(_ source: String, _ target: String, isReadOnly: Bool) -> Mount {
-    Mount(fields: [
+  /// Returns the checked `bind.propagation` of a mount, or Docker's default.
+  private mutating func propagation(of item: Value) -> String {
+    guard let field = item.at("bind.propagation")?.filled, let word = field.text else { return "rprivate" }
+    let volume = project.declarations["volumes"]?[item["source"]?.text ?? ""]
+    let isHostPath = item["type"]?.text == "bind" || folder(of: volume) != nil
+    if !Mount.propagationWords.contains(word) {
+      findings.error(field.place, "is \"\(word.prefix(80))\"; write rprivate, rslave or rshared")
+    } else if !isHostPath, !word.hasSuffix("private") {
+      findings.error(field.place, "applies only to a path of the node; remove it")
+    }
+    return word
+  }
+
+  private func bind(_ source: String, _ target: String, isReadOnly: Bool, propagation: String = "rprivate") -> Mount {
+    var mount = Mount(fields: [
       .source: .string(source), .target: .string(target), .mode: isReadOnly ? "readOnly" : "readWrite",
       .keepOwners: isReadOnly && surroundings.isAdministrator ? true : .none,
     ])
+    mount.setPropagation(word: propagation)
+    return mount
   }
 
   /// `TARGET[:OPTIONS]`

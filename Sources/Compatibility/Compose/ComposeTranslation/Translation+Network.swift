@@ -118,14 +118,18 @@ extension Translation {
       }
       return []
     }
+    let items = service["ports"]?.items ?? []
     var all: [V1.Pod.Spec.Port] = []
-    for port in service["ports"]?.items ?? [] {
+    for port in items {
       let transport = port["protocol"]?.text?.lowercased() ?? "tcp"
       guard transport == "tcp" || transport == "udp" else {
         findings.error(port.place, "has a protocol that is not supported; write tcp or udp")
         continue
       }
-      guard let hostPort = hostPort(port, of: name) else { continue }
+      // A long range can only be declared as one if its ports on the node are consecutive too.
+      let followsPrevious = all.last.map { $0.ports.upperBound + 1 == port["target"]?.integer } ?? false
+      let isInLongRange = followsPrevious && items.count > [Value].singlePortsMax
+      guard let hostPort = hostPort(port, of: name, after: isInLongRange ? all.last?.hostPort : nil) else { continue }
       let address = port["host_ip"]?.filled?.text ?? (surroundings.hasIPv6 ? "::" : "0.0.0.0")
       all.append(
         V1.Pod.Spec.Port(fields: [
@@ -135,24 +139,31 @@ extension Translation {
     }
     // `::` takes the port for IPv4 as well.
     let everywhere = Set(all.filter { $0.hostAddress == "::" }.map { $0.without(.hostAddress).json.text() })
-    return all.filter { $0.hostAddress == "::" || !everywhere.contains($0.without(.hostAddress).json.text()) }
+    return all.filter { $0.hostAddress == "::" || !everywhere.contains($0.without(.hostAddress).json.text()) }.withRanges
   }
 
   /// Where the file leaves a choice, the same port at each `up`, as long as nothing else has it.
-  private mutating func hostPort(_ port: Value, of name: String) -> Int64? {
+  ///
+  /// - Parameter previous: The port after which the search for a free one begins.
+  private mutating func hostPort(_ port: Value, of name: String, after previous: Int64?) -> Int64? {
     let text = port["published"]?.filled?.text ?? "0"
     guard let range = ShortSyntax.range(text) else {
       findings.error(port["published"]?.place, "is \"\(text.prefix(80))\"; write a port such as 8080, or 8000-8010")
       return nil
     }
     if range.count == 1, range.lowerBound > 0 { return Int64(range.lowerBound) }
-    guard findings.spend(chosenPorts.count * 8 + surroundings.ports.count * 8, at: port.place) else { return nil }
     let pod = project.pod(of: name)
     let choices = range.lowerBound == 0 ? Self.freePorts : Int64(range.lowerBound)...Int64(range.upperBound)
-    let start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0
-    let taken = surroundings.ports.filter { $0.key != pod }.values.reduce(into: chosenPorts) { $0.formUnion($1) }
-    let free = (0..<choices.count).lazy.map { choices.lowerBound + Int64((start + $0) % choices.count) }.first {
-      !taken.contains($0)
+    var start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0
+    if let previous, range.lowerBound == 0, choices.contains(previous) { start = Int(previous - choices.lowerBound) + 1 }
+    var free: Int64?
+    for offset in 0..<choices.count {
+      guard findings.spend(8 + surroundings.ports.count * 8, at: port.place) else { return nil }
+      let candidate = choices.lowerBound + Int64((start + offset) % choices.count)
+      let isTaken = chosenPorts.contains(candidate) || surroundings.ports.contains { $0 != pod && $1.contains(candidate) }
+      if isTaken { continue }
+      free = candidate
+      break
     }
     guard let free else {
       findings.error(port.place, "has no port that is free")

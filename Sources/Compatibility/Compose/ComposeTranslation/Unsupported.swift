@@ -94,9 +94,6 @@ struct Unsupported: Sendable {
   ]
 
   static let ofMounts = [
-    refused(
-      "bind.propagation", "is not supported: later mounts of the node are not seen; remove it",
-      unless: ["private", "rprivate"]),
     refused("bind.recursive", "is not supported; remove it", unless: ["enabled"]),
     ignored("volume.labels", "give them to a named volume"),
   ]

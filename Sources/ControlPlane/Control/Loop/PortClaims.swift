@@ -30,22 +30,25 @@ struct PortClaims: Sendable {
     init(_ port: HostPort) { (self.port, transport) = (port.port, port.transport) }
   }
 
+  private typealias Entry = (workload: WorkloadID, claim: PortClaim)
+
   private var claims: [WorkloadID: [PortClaim]] = [:]
-  private var workloads: [Number: Set<WorkloadID>] = [:]
+  private var entries: [Number: [Entry]] = [:]
 
   /// - Returns: the other workloads that declare an affected port, if anything has changed.
   mutating func set(_ new: [PortClaim], of workload: WorkloadID) -> [WorkloadID] {
     let old = claims[workload] ?? []
     guard old != new else { return [] }
     var others: Set<WorkloadID> = []
-    for claim in old {
-      others.formUnion(workloads[Number(claim.port)] ?? [])
-      workloads[Number(claim.port)]?.remove(workload)
-      if workloads[Number(claim.port)]?.isEmpty == true { workloads[Number(claim.port)] = nil }
+    for number in Set(old.map { Number($0.port) }) {
+      let rest = (entries[number] ?? []).filter { $0.workload != workload }
+      others.formUnion(rest.map(\.workload))
+      entries[number] = rest.isEmpty ? nil : rest
     }
     for claim in new {
-      others.formUnion(workloads[Number(claim.port)] ?? [])
-      workloads[Number(claim.port), default: []].insert(workload)
+      let number = Number(claim.port)
+      for entry in entries[number] ?? [] { others.insert(entry.workload) }
+      entries[number, default: []].append((workload, claim))
     }
     claims[workload] = new.isEmpty ? nil : new
     others.remove(workload)
@@ -55,12 +58,11 @@ struct PortClaims: Sendable {
   /// The first port of a workload that another one declared earlier.
   func holder(before workload: WorkloadID) -> (workload: WorkloadID, port: HostPort)? {
     for mine in claims[workload] ?? [] {
-      let all = (workloads[Number(mine.port)] ?? []).sorted().flatMap { other in
-        (claims[other] ?? []).filter { $0.port.overlaps(mine.port) }.map { (workload: other, claim: $0) }
-      }
-      func isOurs(_ other: (workload: WorkloadID, claim: PortClaim)) -> Bool {
+      func isOurs(_ other: Entry) -> Bool {
         other.workload == workload || (mine.group != nil && other.claim.group == mine.group)
       }
+      guard let sameNumber = entries[Number(mine.port)], !sameNumber.allSatisfy(isOurs) else { continue }
+      let all = sameNumber.filter { $0.claim.port.overlaps(mine.port) }.sorted { $0.workload < $1.workload }
       let first = all.filter { isOurs($0) && $0.claim.port == mine.port }.map { ($0.claim.declaredAt, $0.workload) }
         .min(by: <)
       guard let first else { continue }

@@ -16,6 +16,8 @@ final class Authenticator: Sendable {
   private static let workloadLifetime = Duration.seconds(3600)
   private static let ownerHeader = "Aether-Owner"
   private static let ownerBytesMax = 255
+  /// The lists that can show all owners, besides those of resources.
+  private static let listPaths: Set<String> = ["/v1/workloads", "/v1/stats", "/v1/watch", "/v1/images", "/v1/trash"]
 
   private let access: Access
   private let authorizer: Authorizer
@@ -130,7 +132,7 @@ final class Authenticator: Sendable {
       guard caller.isAdministrator else {
         throw APIError(.forbidden, "\(header): * requires the role \(Caller.administrator)", field: header)
       }
-      guard isResourceList(request) else {
+      guard isList(request) else {
         throw .invalid(header, "is *, which is possible only for lists of resources", accepted: "one owner")
       }
       caller.seesAllOwners = true
@@ -142,9 +144,10 @@ final class Authenticator: Sendable {
     caller = try authorizer.caller(caller, actingFor: owner)
   }
 
-  private func isResourceList(_ request: HTTPRequest) -> Bool {
-    request.method == .get
-      && kinds.kinds.contains { ["/v1/\($0.plural)", "/v1/resources/\($0.plural)"].contains(request.path) }
+  private func isList(_ request: HTTPRequest) -> Bool {
+    guard request.method == .get else { return false }
+    return Self.listPaths.contains(request.path)
+      || kinds.kinds.contains { ["/v1/\($0.plural)", "/v1/resources/\($0.plural)"].contains(request.path) }
   }
 
   private static func isValidOwner(_ name: String) -> Bool {

@@ -35,7 +35,7 @@ enum RouteAccess: Sendable, Equatable {
     "POST /v1/images/{name}/tags": .free, "POST /v1/image-pushes": .free,
     "POST /v1/image-pulls": .free, "POST /v1/image-builds": .free, "GET /v1/runs": .free, "GET /v1/events": .free,
     "GET /v1/workloads": .free, "GET /v1/workloads/{name}": .free, "GET /v1/services": .free, "GET /v1/cluster": .free,
-    "GET /v1/connections": .free, "DELETE /v1/connections/{id}": .free,
+    "GET /v1/other-owners": .free, "GET /v1/connections": .free, "DELETE /v1/connections/{id}": .free,
     "POST /v1/compose/plans": .free, "GET /v1/compose/projects/{project}/services/{service}": .free,
     "GET /v1/trash": .free, "POST /v1/trash/{id}/restore": .free, "DELETE /v1/trash/{id}": .free,
     "GET /v1/live": .free, "POST /mcp": .free, "GET /mcp": .free, "DELETE /mcp": .free,

@@ -38,12 +38,18 @@ struct QuotaRoutes: Sendable {
   @Sendable private func stats(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let usage = await controller.usage(owner: try context.caller().user)
+    let caller = try context.caller()
+    let ownedKinds = store.kinds.kinds.filter { $0.fixedOwner == nil }.map(\.kind)
+    var usage: [Controller.Usage] = []
+    for owner in caller.seesAllOwners ? try await store.owners(of: ownedKinds) : [caller.user] {
+      usage += await controller.usage(owner: owner)
+    }
     let items = usage.sorted { $0.key < $1.key }.map { key, usage, cpuMillicores -> JSON in
       V1.StatsList.Item(
         kind: key.kind, name: key.name, cpuMillicores: cpuMillicores,
         cpuNanoseconds: Int64(clamping: usage.cpuNanoseconds), memoryBytes: Int64(clamping: usage.memoryBytes),
-        memoryLimitBytes: usage.memoryLimitBytes.map { Int64(clamping: $0) }, processes: Int64(usage.taskCount)
+        memoryLimitBytes: usage.memoryLimitBytes.map { Int64(clamping: $0) }, processes: Int64(usage.taskCount),
+        owner: caller.seesAllOwners ? key.owner : nil
       ).json
     }
     return .json(["items": .array(items)])

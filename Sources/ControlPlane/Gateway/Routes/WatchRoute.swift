@@ -33,7 +33,7 @@ struct WatchRoute: Sendable {
     let selector = try request.query("selector").first.map { text throws(APIError) in try LabelSelector(text) }
     let since = try request.queryInteger("since", 0...Int64.max)
     let only = wanted.count == 1 ? wanted.first : nil
-    let owner = caller.owner(of: only.flatMap { kinds[$0] })
+    let owner = caller.seesAllOwners ? nil : caller.owner(of: only.flatMap { kinds[$0] })
     let filter = ChangeFilter(kind: only, owner: owner, selector: selector)
     let names = wanted.isEmpty ? kinds.kinds.map(\.kind) : kinds.kinds.map(\.kind).filter(wanted.contains)
     // An invalid `since` is reported as a response to the request, not as an event.
@@ -61,7 +61,7 @@ struct WatchRoute: Sendable {
   ///
   /// - Returns: the revision from which changes continue without a gap.
   private func sendExisting(
-    _ names: [String], _ owner: String, _ selector: LabelSelector?, _ socket: WebSocket
+    _ names: [String], _ owner: String?, _ selector: LabelSelector?, _ socket: WebSocket
   ) async throws -> Int64 {
     // The revision of the first page: a change during the listing is sent twice rather than missed.
     var revision: Int64?

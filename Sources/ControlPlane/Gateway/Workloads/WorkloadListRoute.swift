@@ -10,6 +10,8 @@ import Store
 struct WorkloadListRoute: Sendable {
   /// Making a row takes about as long as writing this many bytes of JSON.
   private static let rowCostBytes = 2048
+  /// The usual size of a row as JSON.
+  private static let rowBytes = 256
 
   let store: ResourceStore
   let kinds: KindRegistry
@@ -25,16 +27,29 @@ struct WorkloadListRoute: Sendable {
     let selector = try LabelSelector(request.query("selector").first ?? "")
     let showsParts = try request.queryFlag("all")
     let caller = try context.caller()
-    let listed = catalog.workloads.filter { $0.describe != nil }
-    var resources: [Resource] = []
-    for workload in listed { resources += try await store.all(kind: workload.kind, owner: caller.user) }
-    let usage = await controller.usage(owner: caller.user)
-    let text = try await Share.work(on: resources.count * Self.rowCostBytes) { [resources] in
-      let visible = resources.filter { authorizer.allowsReading($0.key, by: caller) }.map(kinds.withImpliedStatus)
-      let rows = WorkloadList(listed, kinds, visible, usage).rows(selector, showsParts: showsParts)
-      return V1.WorkloadList(items: rows).json.bytes()
+    var rows: [V1.WorkloadRow] = []
+    for owner in caller.seesAllOwners ? try await store.owners(of: catalog.listedKinds) : [caller.user] {
+      rows += try await self.rows(of: owner, selector, showsParts: showsParts, for: caller)
+    }
+    let text = try await Share.work(on: rows.count * Self.rowBytes) { [rows] in
+      V1.WorkloadList(items: rows).json.bytes()
     }
     return try .json(text: text)
+  }
+
+  private func rows(of owner: String, _ selector: LabelSelector, showsParts: Bool, for caller: Caller) async throws
+    -> [V1.WorkloadRow]
+  {
+    let listed = catalog.workloads.filter { $0.describe != nil }
+    var resources: [Resource] = []
+    for workload in listed { resources += try await store.all(kind: workload.kind, owner: owner) }
+    let usage = await controller.usage(owner: owner)
+    return try await Share.work(on: resources.count * Self.rowCostBytes) { [resources] in
+      let visible = resources.filter { authorizer.allowsReading($0.key, by: caller) }.map(kinds.withImpliedStatus)
+      var rows = WorkloadList(listed, kinds, visible, usage).rows(selector, showsParts: showsParts)
+      if caller.seesAllOwners { for index in rows.indices { rows[index].owner = owner } }
+      return rows
+    }
   }
 }
 
@@ -146,9 +161,11 @@ extension V1.WorkloadRow {
     setState(status.phase ?? "Pending", message: status.message)
   }
 
-  /// Formats a published port, as in `127.0.0.1:8080->80/tcp`.
-  public static func port(_ port: Int64, _ transport: String, at address: String, _ hostPort: Int64) -> String {
+  /// Formats a published port or a range of them, as in `127.0.0.1:8080->80/tcp`.
+  public static func port(
+    _ ports: ClosedRange<Int64>, _ transport: String, at address: String, _ hostPorts: ClosedRange<Int64>
+  ) -> String {
     let host = address.contains(":") ? "[\(address)]" : address
-    return "\(host):\(hostPort)->\(port)/\(transport)"
+    return "\(host):\(hostPorts.portText)->\(ports.portText)/\(transport)"
   }
 }

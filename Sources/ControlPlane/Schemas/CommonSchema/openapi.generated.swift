@@ -714,7 +714,7 @@ extension V1 {
     public struct Item: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(kind: String, name: String, cpuMillicores: Int64? = nil, cpuNanoseconds: Int64? = nil, memoryBytes: Int64? = nil, memoryLimitBytes: Int64? = nil, processes: Int64? = nil) {
+      public init(kind: String, name: String, cpuMillicores: Int64? = nil, cpuNanoseconds: Int64? = nil, memoryBytes: Int64? = nil, memoryLimitBytes: Int64? = nil, processes: Int64? = nil, owner: String? = nil) {
         object = [:]
         object.add("kind", kind)
         object.add("name", name)
@@ -723,8 +723,9 @@ extension V1 {
         object.add("memoryBytes", memoryBytes)
         object.add("memoryLimitBytes", memoryLimitBytes)
         object.add("processes", processes)
+        object.add("owner", owner)
       }
-      public enum Field: String, CaseIterable, Sendable { case kind, name, cpuMillicores, cpuNanoseconds, memoryBytes, memoryLimitBytes, processes }
+      public enum Field: String, CaseIterable, Sendable { case kind, name, cpuMillicores, cpuNanoseconds, memoryBytes, memoryLimitBytes, processes, owner }
       public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var cpuMillicores: Int64? { get { object.value("cpuMillicores") } set { object.set("cpuMillicores", newValue) } }
@@ -732,6 +733,8 @@ extension V1 {
       public var memoryBytes: Int64? { get { object.value("memoryBytes") } set { object.set("memoryBytes", newValue) } }
       public var memoryLimitBytes: Int64? { get { object.value("memoryLimitBytes") } set { object.set("memoryLimitBytes", newValue) } }
       public var processes: Int64? { get { object.value("processes") } set { object.set("processes", newValue) } }
+      /// Only in a list of all owners
+      public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
     }
   }
   public struct Quota: Fields {
@@ -1006,19 +1009,22 @@ extension V1 {
   public struct PortClaim: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(hostAddress: String, hostPort: Int64, protocol: V1.PortClaim.ProtocolValue? = nil, declaredAt: Timestamp) {
+    public init(hostAddress: String, hostPort: Int64, protocol: V1.PortClaim.ProtocolValue? = nil, declaredAt: Timestamp, count: Int64? = nil) {
       object = [:]
       object.add("hostAddress", hostAddress)
       object.add("hostPort", hostPort)
       object.add("protocol", `protocol`)
       object.add("declaredAt", declaredAt)
+      object.add("count", count)
     }
-    public enum Field: String, CaseIterable, Sendable { case hostAddress, hostPort, `protocol`, declaredAt }
+    public enum Field: String, CaseIterable, Sendable { case hostAddress, hostPort, `protocol`, declaredAt, count }
     public var hostAddress: String { get { object.value("hostAddress", or: nil) } set { object.set("hostAddress", newValue) } }
     public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
     public var `protocol`: V1.PortClaim.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
     /// If two workloads claim the same port, the earlier claim wins
     public var declaredAt: Timestamp { get { object.value("declaredAt", or: nil) } set { object.set("declaredAt", newValue) } }
+    /// Number of consecutive ports from `hostPort`; absent for one
+    public var count: Int64? { get { object.value("count") } set { object.set("count", newValue) } }
     public enum ProtocolValue: String, StringEnum {
       case tcp = "tcp"
       case udp = "udp"
@@ -1099,7 +1105,7 @@ extension V1 {
   public struct WorkloadRow: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(kind: String, name: String, state: String, health: String, message: String? = nil, ready: Int64? = nil, desired: Int64? = nil, restarts: Int64? = nil, images: [String], ports: [String], cpuMillicores: Int64? = nil, memoryBytes: Int64? = nil, memoryLimitBytes: Int64? = nil, processes: Int64? = nil, labels: V1.Labels, createdAt: Timestamp, partOf: String? = nil) {
+    public init(kind: String, name: String, state: String, health: String, message: String? = nil, ready: Int64? = nil, desired: Int64? = nil, restarts: Int64? = nil, images: [String], ports: [String], cpuMillicores: Int64? = nil, memoryBytes: Int64? = nil, memoryLimitBytes: Int64? = nil, processes: Int64? = nil, labels: V1.Labels, createdAt: Timestamp, partOf: String? = nil, owner: String? = nil) {
       object = [:]
       object.add("kind", kind)
       object.add("name", name)
@@ -1118,8 +1124,9 @@ extension V1 {
       object.add("labels", labels)
       object.add("createdAt", createdAt)
       object.add("partOf", partOf)
+      object.add("owner", owner)
     }
-    public enum Field: String, CaseIterable, Sendable { case kind, name, state, health, message, ready, desired, restarts, images, ports, cpuMillicores, memoryBytes, memoryLimitBytes, processes, labels, createdAt, partOf }
+    public enum Field: String, CaseIterable, Sendable { case kind, name, state, health, message, ready, desired, restarts, images, ports, cpuMillicores, memoryBytes, memoryLimitBytes, processes, labels, createdAt, partOf, owner }
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     /// Its phase; for a cell, that of its processes if none of them runs
@@ -1145,6 +1152,18 @@ extension V1 {
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     /// With `all`: the workload that it belongs to, as `KIND/NAME`
     public var partOf: String? { get { object.value("partOf") } set { object.set("partOf", newValue) } }
+    /// Only in a list of all owners
+    public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
+  }
+  public struct OwnerList: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [String]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [String] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
   }
   public struct WorkloadList: Fields {
     public var object: JSONObject

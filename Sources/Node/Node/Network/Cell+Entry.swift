@@ -95,7 +95,10 @@ extension Cell {
           + "set loopback to true or false for it"
       }
     }
-    guard let port = publicPorts.first(where: { $0.reachesLoopback != true && listensOnlyOnLoopback($0) }) else {
+    let candidates = publicPorts.filter { $0.reachesLoopback != true }
+    var loopbackPorts: [PublishedPort.Transport: Set<UInt16>] = [:]
+    for transport in Set(candidates.map(\.transport)) { loopbackPorts[transport] = portsOnlyOnLoopback(transport) }
+    guard let port = candidates.first(where: { loopbackPorts[$0.transport]?.contains($0.cellPort) == true }) else {
       return nil
     }
     return "port \(port.cellPort) listens only on loopback, "
@@ -104,23 +107,30 @@ extension Cell {
         : "so its clients are refused; make the program listen on 0.0.0.0")
   }
 
-  private func listensOnlyOnLoopback(_ port: PublishedPort) -> Bool {
-    // The columns are: number, local ADDRESS:PORT, remote address, state; see proc_net(5). Listeners come first. State
-    // 0A is a TCP listener, and 07 is an unconnected UDP socket.
-    let addresses = ["", "6"].flatMap { suffix -> [Substring] in
-      guard let file = try? FileDescriptor.open("/proc/\(supervisorPid)/net/\(port.transport.rawValue)\(suffix)") else {
-        return []
+  /// Returns the ports of the cell at which programs listen on loopback and nowhere else.
+  private func portsOnlyOnLoopback(_ transport: PublishedPort.Transport) -> Set<UInt16> {
+    var onLoopback: Set<UInt16> = []
+    var elsewhere: Set<UInt16> = []
+    for suffix in ["", "6"] {
+      guard let file = try? FileDescriptor.open("/proc/\(supervisorPid)/net/\(transport.rawValue)\(suffix)") else {
+        continue
       }
-      return Self.start(ofSocketTable: file).split(separator: "\n").compactMap { line in
+      // The columns are: number, local ADDRESS:PORT, remote address, state; see proc_net(5). Listeners come first.
+      // State 0A is a TCP listener, and 07 is an unconnected UDP socket.
+      for line in Self.start(ofSocketTable: file).split(separator: "\n") {
         let columns = line.split(separator: " ", maxSplits: 4)
-        let listens =
-          columns.count > 3 && ["0A", "07"].contains(columns[3])
-          && UInt16(columns[1].suffix(4), radix: 16) == port.cellPort
-        return listens ? columns[1].dropLast(5) : nil
+        guard columns.count > 3, ["0A", "07"].contains(columns[3]), let port = UInt16(columns[1].suffix(4), radix: 16)
+        else { continue }
+        // These are 127.0.0.1 and ::1 as the kernel prints them, in little-endian words.
+        let address = columns[1].dropLast(5)
+        if address.hasSuffix("0100007F") || address.drop(while: { $0 == "0" }) == "1000000" {
+          onLoopback.insert(port)
+        } else {
+          elsewhere.insert(port)
+        }
       }
     }
-    // These are 127.0.0.1 and ::1 as the kernel prints them, in little-endian words.
-    return !addresses.isEmpty && addresses.allSatisfy { $0.hasSuffix("0100007F") || $0.drop { $0 == "0" } == "1000000" }
+    return onLoopback.subtracting(elsewhere)
   }
 
   /// Reads a table of sockets in `/proc` up to the first page without a listener, since connections can be very many.

@@ -49,12 +49,8 @@ extension CellNetworks {
       return .records(gateways.map { .address($0) })
     case nil: break
     }
-    for find in [cells(named:in:_:), replicas(named:in:_:)] {
-      for key in network.keys {
-        let addresses = find(name, key, state).flatMap { $0.rules.addresses(in: key) }
-        if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
-      }
-    }
+    let addresses = addresses(of: name, for: network, state)
+    if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
     if name.hasSuffix(".service"), !network.keys.isEmpty {
       let found = network.keys.map { records(ofService: name, in: $0, state) }.first { !$0.isEmpty }
       return found.map(Resolution.records) ?? .missing("no cell of this network has a healthy \(name)")
@@ -84,6 +80,30 @@ extension CellNetworks {
     return hasEgress && network.egress == .all ? .outside : .refused
   }
 
+  /// Returns the addresses of the members that a cell finds under a name.
+  ///
+  /// The members of the cell's own project come first, in all its networks. A name that the project has declared never
+  /// leads to others, even while its service is down: the cell would send them its passwords.
+  private func addresses(of name: String, for network: CellNetwork, _ state: State) -> [IPNetwork] {
+    func search(in project: String?) -> [IPNetwork] {
+      for find in [cells(named:in:project:_:), replicas(named:in:project:_:)] {
+        for key in network.keys {
+          let addresses = find(name, key, project, state).flatMap { $0.rules.addresses(in: key) }
+          if !addresses.isEmpty { return addresses }
+        }
+      }
+      return []
+    }
+    guard let project = network.labels[ProjectName.projectLabel] else { return search(in: nil) }
+    let own = search(in: project)
+    let isDeclared = network.keys.contains { key in
+      spellings(of: name, in: key).contains { spelling in
+        state.projectNames.contains(ProjectName(spelling, of: project, in: key))
+      }
+    }
+    return own.isEmpty && !isDeclared ? search(in: nil) : own
+  }
+
   /// Returns the name and, if it ends in the network's name, also the name without that suffix. Compose's
   /// `shop_default` is the network `shop-default`.
   private func spellings(of name: String, in key: NetworkKey) -> [String] {
@@ -106,17 +126,17 @@ extension CellNetworks {
 
   /// Returns the replicas that have this name individually, ready or not. Compose's `my_shop-web.api-1` is the slot
   /// `my-shop-web-api-1`.
-  private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
+  private func replicas(named name: String, in key: NetworkKey, project: String?, _ state: State) -> [Named] {
     let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
     // During a rollout two replicas can have one slot.
-    return members(of: key, state) { group in names.flatMap { group.replicaNames[$0] ?? [] } }
+    return members(of: key, state) { group in names.flatMap { group.replicaNames[$0] ?? [] } }.belonging(to: project)
       .preferring { !$0.isAway }.preferring(\.serves)
   }
 
   /// Returns the members of a network that a name resolves to.
-  private func cells(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
+  private func cells(named name: String, in key: NetworkKey, project: String?, _ state: State) -> [Named] {
     let names = spellings(of: name, in: key)
-    let cells = members(of: key, state) { group in names.flatMap { group.names[$0] ?? [] } }
+    let cells = members(of: key, state) { group in names.flatMap { group.names[$0] ?? [] } }.belonging(to: project)
     let own = cells.filter { names.contains($0.rules.network.hostName) }
     let ready = own.isEmpty ? cells.filter { $0.serves || $0.rules.replicaOf == nil } : own
     // Many programs give up on a name that does not exist, and try again when a connection is refused.
@@ -252,6 +272,11 @@ extension CellNetworks {
 }
 
 extension [CellNetworks.Named] {
+  /// Returns the members of a Compose project, or all members if it is `nil`.
+  fileprivate func belonging(to project: String?) -> Self {
+    project == nil ? self : filter { $0.rules.network.labels[ProjectName.projectLabel] == project }
+  }
+
   /// Returns the preferred members, or all members if none is preferred.
   fileprivate func preferring(_ isPreferred: (Element) -> Bool) -> Self {
     contains(where: isPreferred) ? filter(isPreferred) : self

@@ -91,6 +91,7 @@ final class CellNetworks: Sendable {
     var services: [String: [AnnouncedService]] = [:]
     /// The common host name of replicas that serve, by cell.
     var replicas: [String: String] = [:]
+    var projectNames = ProjectNames()
     var nextGroup = 0
     var next: UInt32
     var nextPort: UInt32 = 0

@@ -2,6 +2,7 @@ import Async
 import CLinux
 import Dialer
 import Glibc
+import Model
 import Net
 
 /// A published port that is open.
@@ -38,13 +39,13 @@ extension PublishedPort {
 extension Cell {
   /// Listens on every declared port. Throws when one of them is not available.
   func publishPorts() async throws(NodeError) {
-    if let fault = await alignPorts().values.first { throw fault }
+    if let fault = await alignPorts(stopsAtFault: true).values.first { throw fault }
   }
 
   /// Replaces the published ports; connections of unchanged ports stay. When it throws, the earlier ports are in
   /// effect.
   func changePorts(to wanted: [PublishedPort]) async throws(NodeError) {
-    let earlier = ports
+    let earlier = Set(ports)
     ports = wanted
     // Ports that were already unavailable before do not fail the change. Those given up stay closed in any case, so that
     // two cells can exchange theirs.
@@ -55,8 +56,8 @@ extension Cell {
 
   /// Listens on the declared ports that are available and retries the others until they are free: a port taken while
   /// the daemon was not running must not end the cell.
-  func publishPortsWhenFree() async {
-    let faults = await alignPorts()
+  func publishPortsWhenFree(isRetry: Bool = false) async {
+    let faults = await alignPorts(isRetry: isRetry)
     guard life == .running else { return }
     if faults != waitingPorts {
       waitingPorts = faults
@@ -72,20 +73,22 @@ extension Cell {
 
   private func tryPortsAgain() async {
     isTryingPorts = false
-    if life == .running { await publishPortsWhenFree() }
+    if life == .running { await publishPortsWhenFree(isRetry: true) }
   }
 
   /// Closes ports that are no longer declared and opens those that are not open.
   ///
+  /// - Parameter isRetry: Whether the supervisor is known to have no other ports than ``openPorts``.
   /// - Returns: the ports that are not available.
-  private func alignPorts() async -> [PublishedPort: NodeError] {
+  private func alignPorts(isRetry: Bool = false, stopsAtFault: Bool = false) async -> [PublishedPort: NodeError] {
     await openingPorts.enter()
     defer { openingPorts.leave() }
     let wanted = ports
-    await closePorts(otherThan: wanted.filter { $0.reservation == nil })
+    await closePorts(otherThan: wanted.filter { $0.reservation == nil }, isRetry: isRetry)
     var faults: [PublishedPort: NodeError] = [:]
     for port in wanted where openPorts[port] == nil {
       do throws(NodeError) { try await open(port) } catch { faults[port] = error }
+      if stopsAtFault, !faults.isEmpty { break }
     }
     if life != .running { closePorts() }
     alignDirectPorts()
@@ -94,11 +97,13 @@ extension Cell {
   }
 
   private func announcePorts() {
-    context.networks.announce(Set(openPorts.values.map(\.port).filter(\.isPublic)), of: id, owner: configuration.owner)
+    let open = ports.compactMap { openPorts[$0]?.port }
+    context.networks.announce(open.filter(\.isPublic), of: id, owner: configuration.owner)
   }
 
-  private func closePorts(otherThan wanted: [PublishedPort]) async {
-    let closing = openPorts.filter { !wanted.contains($0.key) }
+  private func closePorts(otherThan wanted: [PublishedPort], isRetry: Bool) async {
+    let kept = Set(wanted)
+    let closing = openPorts.filter { !kept.contains($0.key) }
     for (declared, open) in closing {
       openPorts[declared] = nil
       open.proxy?.close()
@@ -110,7 +115,7 @@ extension Cell {
       return
     }
     // A new cell has none; an adopted one may have ports of a change that was never stored.
-    guard serving.changeCount > 0 || !closing.isEmpty else { return }
+    guard serving.changeCount > 0 && !isRetry || !closing.isEmpty else { return }
     // The first round makes the supervisor forget what was published earlier, the second closes that.
     for _ in 0..<2 {
       for port in wanted { try? await publish(port, socket: nil) }
@@ -133,6 +138,9 @@ extension Cell {
     defer { close(socket) }
     do throws(NodeError) { try await publish(port, socket: socket) } catch {
       if let key = sharedKey(port) { context.sharedPorts.release(key, by: id) }
+      if case .failed(_, "ports", ENOSPC) = error {
+        throw .invalid(field: "ports", message: "so many need a cell that was created by this version; create it again")
+      }
       throw error
     }
   }
@@ -151,7 +159,9 @@ extension Cell {
   }
 
   private func sharedKey(_ port: PublishedPort) -> SharedPorts.Key? {
-    configuration.replicaOf.map { [configuration.owner, $0, port.socketName].map { Array($0.utf8) } }
+    configuration.replicaOf.map {
+      SharedPorts.Key(owner: ExactString(configuration.owner), workload: $0, socketName: port.socketName)
+    }
   }
 
   /// Gives up what the daemon has of the ports. The supervisor's sockets end with it.

@@ -15,7 +15,8 @@ extension FilterRules {
     var rules: Set<String> = []
     for cellPorts in ports.values {
       guard let links = bridges[cellPorts.owner.utf8Bytes] else { continue }
-      for port in cellPorts.ports {
+      for range in cellPorts.ranges {
+        let port = range.first
         guard let host = IPNetwork(address: port.hostAddress) else { continue }
         // The rule names the address, since another program may use the same port at other addresses. `::` covers both
         // families.
@@ -25,8 +26,9 @@ extension FilterRules {
         } else if !host.isIPv6 {
           destinationMatch = "meta nfproto ipv4 "
         }
+        let numbers = "\(port.hostPort)" + (range.count > 1 ? "-\(Int(port.hostPort) + range.count - 1)" : "")
         rules.insert(
-          "iifname { \(links) } \(destinationMatch)\(port.transport.rawValue) dport \(port.hostPort) goto invited")
+          "iifname { \(links) } \(destinationMatch)\(port.transport.rawValue) dport \(numbers) goto invited")
       }
     }
     return "flush chain \(head) published\n" + rules.sorted().map { "add rule \(head) published \($0)\n" }.joined()
@@ -36,17 +38,28 @@ extension FilterRules {
 extension CellNetworks {
   /// The ports that one cell publishes to other hosts, and the cell's owner.
   struct OwnPorts: Equatable {
+    struct Range: Equatable {
+      var first: PublishedPort
+      var count: Int
+    }
+
     var owner: String
-    var ports: Set<PublishedPort>
+    var ranges: [Range]
+
+    init(owner: String, ports: [PublishedPort]) {
+      self.owner = owner
+      ranges = ports.runs.map { Range(first: $0.first, count: $0.count) }
+    }
   }
 
   /// Replaces the ports at which a cell listens for other hosts.
-  func announce(_ ports: Set<PublishedPort>, of id: String, owner: String) {
+  func announce(_ ports: [PublishedPort], of id: String, owner: String) {
+    let announced = ports.isEmpty ? nil : OwnPorts(owner: owner, ports: ports)
     state.withLock { state in
-      guard ports != state.published[id]?.ports ?? [] else { return }
+      guard announced != state.published[id] else { return }
       let rules = rules(state)
       let before = rules.ownPortRules(state.published)
-      state.published[id] = ports.isEmpty ? nil : OwnPorts(owner: owner, ports: ports)
+      state.published[id] = announced
       let after = rules.ownPortRules(state.published)
       // If this fails, the next change rebuilds the table.
       if state.found == nil, after != before { try? update(&state, after) }
@@ -61,7 +74,7 @@ extension CellNetworks {
         network.keys.contains(where: { state.declared[$0]?.reachesOwnPorts == true })
       else { return false }
       return state.published.values.contains { cellPorts in
-        cellPorts.owner.utf8Bytes == network.owner.utf8Bytes && cellPorts.ports.contains { $0.listens(at: address) }
+        cellPorts.owner.utf8Bytes == network.owner.utf8Bytes && cellPorts.ranges.contains { $0.first.listens(at: address) }
       }
     }
   }

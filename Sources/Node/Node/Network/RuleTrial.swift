@@ -77,7 +77,7 @@ public struct RuleTrial {
     // Each port appears twice, as it does for two replicas.
     let ports = ["::", "\(Self.range4.address(1))"].map { PublishedPort(hostAddress: $0, hostPort: 80, cellPort: 80) }
     let direct = (ports + ports).map { (port: $0, addresses: routed.addresses) }
-    let ownPorts = declared.ownPortRules(["cell": CellNetworks.OwnPorts(owner: Self.owner, ports: Set(ports))])
+    let ownPorts = declared.ownPortRules(["cell": CellNetworks.OwnPorts(owner: Self.owner, ports: ports)])
     let overlay = declared.connecting([bridged], with: [bridged], in: Self.restrictedKey, policy: restricted)
     let networks = declared.networks.values.map { declared.adding($0) }.joined()
     return [

@@ -69,7 +69,8 @@ int clinux_send_datagram(int fd, const void *bytes, size_t count, const struct c
 #define CLINUX_FLOW_PORTS 2048
 // `netlink` is a socket of rtnetlink(7) in that network; `tap` is the link to the guest in a jail, else 0. All can be repeated.
 int clinux_open_entry(int netlink, uint32_t tap);
-int clinux_open_entry_for_datagrams(int netlink, uint16_t port);
+// Routes the replies from the ports `first` to `last`. It replaces the rule of an earlier call that ended at `last - 1`.
+int clinux_open_entry_for_datagrams(int netlink, uint16_t first, uint16_t last);
 // A server that connects its socket to a UDP client gets `address` (4 or 16 bytes) as its own, and then receives only there.
 int clinux_answer_datagrams_from(int netlink, uint8_t family, const void *address);
 int clinux_open_entry_in_guest(int netlink, uint32_t link, const char *jail, const char *jail6);

@@ -66,6 +66,9 @@ extension Machine {
     for (field, isSet) in [("ports", !cell.ports.isEmpty), ("network", cell.network != nil)] where isSet {
       throw .invalid(field: field, message: "is not accepted for a container; it belongs to its pod")
     }
+    guard cell.exposure.binds.isEmpty else {
+      throw .invalid(field: "mounts.propagation", message: "is not possible in a machine")
+    }
     var inner = CellConfiguration(id: cell.id, name: cell.name)
     (inner.role, inner.ancestors, inner.defaults, inner.capabilities) = (
       .machineWork, [InGuest.cell], cell.defaults, .all

@@ -75,7 +75,7 @@ enum MachineKind {
     try checkSizes(spec)
     try Dependencies.check(mounts: declared[.mounts])
     try checkFiles(spec, declared)
-    try PublishedPort.check(spec.ports)
+    try PublishedPort.check(V1.Cell.Spec(declared.json).ports)
     guard let previous, let old = try? MachineSpec(previous.untyped.spec) else { return }
     let changes =
       [V1.Machine.Spec.Field.image, .from, .driver].map { ($0.rawValue, declared[$0] != previous.spec[$0]) } + [

@@ -43,8 +43,10 @@ struct MachineRoutes: Sendable {
     workload.describe = { row, resource, _ in
       let machine = Typed<V1.Machine>(expecting: resource)
       row.images = [machine.spec.image].compactMap(\.self)
-      row.ports = machine.spec.ports.map {
-        V1.WorkloadRow.port($0.port, $0.protocol.rawValue, at: $0.hostAddress, $0.hostPort)
+      row.ports = machine.spec.ports.map { port in
+        V1.WorkloadRow.port(
+          ClosedRange(firstPort: port.port, count: port.count), port.protocol.rawValue, at: port.hostAddress,
+          ClosedRange(firstPort: port.hostPort, count: port.count))
       }
       row.restarts = machine.status.restarts
       // A machine keeps running when its program has exited.

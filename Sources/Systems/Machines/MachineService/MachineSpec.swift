@@ -82,7 +82,7 @@ struct MachineSpec: WorkloadSpec {
     }
     // Its ports and its network are those of a cell, with fewer fields.
     let cell = V1.Cell.Spec(spec.json)
-    ports = cell.ports.map(PublishedPort.init(spec:))
+    ports = try PublishedPort.all(in: cell.ports)
     network = try cell.network.map { network throws(APIError) in try CellNetworkSpec(network, path: "spec.network") }
     state = [.paused: .paused, .hibernated: .hibernated, .stopped: .stopped][spec.state] ?? .running
     process = spec.process.map(Self.process)

@@ -34,6 +34,11 @@ package struct SwarmClient {
     client = try APIClient(arguments)
   }
 
+  package init(name: String, _ client: APIClient) {
+    self.name = name
+    self.client = client
+  }
+
   /// Sends a request to a path below `/v1/swarms/NAME/`, and returns the body of the response.
   @discardableResult
   package func call(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {

@@ -20,17 +20,8 @@ enum NodeFiles {
     return cell
   }
 
-  /// On a private mount the kernel would accept it, and propagate nothing.
   private static func check(_ propagation: Exposure.Bind.Propagation, of source: String) throws {
-    guard propagation != .none else { return }
-    let file = try FileDescriptor.path(source)
-    let id = try Files.text("/proc/self/fdinfo/\(file.raw)").split(separator: "\n").first { $0.hasPrefix("mnt_id:") }?
-      .split(separator: "\t").last
-    let mounts = String(decoding: try Files.read("/proc/self/mountinfo", limit: 64 << 20), as: UTF8.self)
-    let line = mounts.split(separator: "\n").first { $0.hasPrefix("\(id ?? "") ") }
-    let tags = line?.split(separator: " ").dropFirst(6).prefix { $0 != "-" } ?? []
-    guard tags.contains(where: { $0.hasPrefix("shared:") || propagation == .fromNode && $0.hasPrefix("master:") })
-    else {
+    guard try propagation.works(at: source) else {
       throw GRPCError(.failedPrecondition, "\(source) is not on a shared mount, which propagation needs")
     }
   }

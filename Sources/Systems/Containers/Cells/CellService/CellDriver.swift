@@ -217,8 +217,10 @@ public struct CellDriver: Driver {
       let watches = ValueReference.Kind.allCases.map { kind in
         Task { await supplies.changes?.follow(kind, supplies.values) { continuation.yield($0) } }
       }
+      let ordering = Task { await supplies.startGate?.run { continuation.yield($0) } }
       continuation.onTermination = { _ in
         task.cancel()
+        ordering.cancel()
         for watch in watches { watch.cancel() }
         prober.forget { _, _ in true }
       }

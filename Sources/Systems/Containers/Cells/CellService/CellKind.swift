@@ -134,9 +134,10 @@ enum CellKind {
     try PodCell.check(resource, spec)
     try ContainerSettings.check(declared)
     if spec.isInMachine { try checkMachine(spec) }
-    try PublishedPort.check(spec.publishedPorts)
+    try PublishedPort.check(declared.ports)
+    try MountPropagation.check(declared.mounts, isInMachine: spec.isInMachine)
     try spec.checkNetwork(declared)
-    for (index, port) in spec.publishedPorts.enumerated() {
+    for (index, port) in declared.ports.map(PublishedPort.init(spec:)).enumerated() {
       let field = "spec.ports[\(index)].clientAddress"
       if port.clientAddress == .proxyProtocol, port.transport == .udp {
         throw .invalid(field, "is proxyProtocol, which needs TCP", accepted: "keep, hidden")

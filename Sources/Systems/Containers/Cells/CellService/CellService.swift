@@ -43,11 +43,14 @@ public struct CellService: Service, NodeProvider {
   let cells: CellDriver
   private let metrics: CellMetrics
   private let store: ResourceStore
+  private let clusterOrder: ClusterOrder
+  private let runtime: String
   let state: String
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
     state = context.folders.state
+    runtime = context.folders.runtime
     var options = CellService.options(settings, context.folders)
     options.allUsersFor = context.service((any ImageProvider).self)?.allUsersFor
     options.userFolders = context.userFolders
@@ -75,6 +78,10 @@ public struct CellService: Service, NodeProvider {
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
     context.membership.files.share("node/values.key", reload: nil)
+    let startGate = StartGate(store: store, node: node, membership: context.membership)
+    supplies.startGate = startGate
+    clusterOrder = ClusterOrder(startGate)
+    StopOrder.discard(savedIn: runtime)
     cells = CellDriver(node, supplies)
     metrics = CellMetrics(context.metrics, cells.prober)
     let adoption = node.adoption
@@ -98,7 +105,7 @@ public struct CellService: Service, NodeProvider {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    CellRoutes(gateway: gateway, driver: cells).all + (cells.supplies.logs?.calls.routes ?? [])
+    CellRoutes(gateway: gateway, driver: cells).all + (cells.supplies.logs?.calls.routes ?? []) + clusterOrder.routes
   }
 
   public func workloads(_ gateway: Gateway) -> [Workload] {
@@ -113,7 +120,9 @@ public struct CellService: Service, NodeProvider {
     let cleaning = Task { await cells.supplies.layers?.follow() }
     let logs = Task { await cells.supplies.logs?.follow(gateway) }
     let pins = Task { await cells.supplies.pins?.follow(store) }
+    let ordering = Task { await clusterOrder.run(gateway) }
     return {
+      ordering.cancel()
       pins.cancel()
       logs.cancel()
       cleaning.cancel()
@@ -123,12 +132,15 @@ public struct CellService: Service, NodeProvider {
   }
 
   public func stop(endsWork: Bool) async {
+    let cells = await node.list()
+    let order = await StopOrder(of: cells, in: store)
     if endsWork {
-      let cells = await node.list()
-      await node.endWork()
+      await node.endWork(in: order)
       do throws(StoreError) { try await ProcessHistory.noteOrderlyEnd(of: cells, in: store) } catch {
         Logger("aetherd").error("processes will be shown as lost after the next start", ["error": .init(error)])
       }
+    } else {
+      order.save(in: runtime)
     }
     await node.shutdown()
   }
@@ -136,11 +148,14 @@ public struct CellService: Service, NodeProvider {
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {
     let node = try await NodeRuntime.start(options(settings, folders))
     let cells = await node.list()
-    await node.endWork()
-    await node.shutdown()
     let path = folders.state + "/store"
-    guard Files.exists(path + "/CURRENT") else { return }
-    let store = try ResourceStore(path: path)
+    // The workloads are stopped even if the store cannot be opened.
+    let opening = Result { Files.exists(path + "/CURRENT") ? try ResourceStore(path: path) : nil }
+    var order = StopOrder(savedIn: folders.runtime)
+    if order == nil, case .success(let store?) = opening { order = await StopOrder(of: cells, in: store) }
+    await node.endWork(in: order ?? StopOrder())
+    await node.shutdown()
+    guard let store = try opening.get() else { return }
     defer { store.close() }
     try await ProcessHistory.noteOrderlyEnd(of: cells, in: store)
   }

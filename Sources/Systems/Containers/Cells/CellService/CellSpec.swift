@@ -28,6 +28,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     public var target: String
     /// Whether files keep their owners in the cell. If it is `nil`, they do only if the cell can write there.
     public var keepsOwners: Bool?
+    public var propagation = Exposure.Bind.Propagation.none
     /// The mode, owner and options of a tmpfs.
     public var access = MemoryAccess()
   }
@@ -107,7 +108,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     hasDaemon = spec.daemon == true
     removesItself = spec.autoRemove == true
     services = try ServiceSpec.list(spec.services, path: "spec.services")
-    publishedPorts = spec.ports.map(PublishedPort.init(spec:))
+    publishedPorts = try PublishedPort.all(in: spec.ports)
     isReplica = spec.replica == true
     isPod = spec.pod == true
     order = ContainerOrder(spec)
@@ -154,7 +155,7 @@ extension CellSpec.Mount {
     } else {
       self.init(
         source: .bind(path: spec.source ?? "", isWritable: spec.mode == .readWrite), target: spec.target,
-        keepsOwners: spec.keepOwners)
+        keepsOwners: spec.keepOwners, propagation: MountPropagation.of(spec))
     }
   }
 }

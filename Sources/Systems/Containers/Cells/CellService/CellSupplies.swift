@@ -19,6 +19,7 @@ public struct CellSupplies: Sendable {
   /// The pinned images of read-only cells, which have no writable layer whose record would name the image.
   var pins: ImagePins?
   var logs: KeptLogs?
+  var startGate: StartGate?
   /// Images that cells wait for.
   private let awaited = Awaited()
 

@@ -57,6 +57,9 @@ extension CellDriver {
       case .emptyDir(let name, let isWritable): .emptyDir(name: name, target: mount.target, readOnly: !isWritable)
       }
     }
+    for mount in spec.mounts where mount.propagation != .none {
+      cell.exposure.binds[mount.target] = Exposure.Bind(propagation: mount.propagation, isReadOnlyBelow: true)
+    }
     if wanted.uts { cell.hostname = spec.hostname ?? ResourceName.leaf(key.name) }
     cell.ports = spec.publishedPorts
     cell.replicaOf = spec.isReplica ? ResourceName.parent(key.name) : nil

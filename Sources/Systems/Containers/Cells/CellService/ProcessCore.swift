@@ -6,7 +6,7 @@ import NodeAPI
 
 /// Decides the next step for one process.
 ///
-/// Phases: `Pending` (waits for its cell), `Starting`, `Unready` (runs, but its probes do not pass), `Running`, `BackOff`
+/// Phases: `Pending` (waits for its cell or a dependency), `Starting`, `Unready` (runs, but its probes do not pass), `Running`, `BackOff`
 /// (waits before a restart), `Stopped`, `Completed`, `Failed`, `Terminating`.
 struct ProcessCore: WorkloadCore {
   private var declared: Declared<ProcessSpec>
@@ -22,17 +22,25 @@ struct ProcessCore: WorkloadCore {
   /// The last run in an earlier cell of that name, which may still be observed.
   private var formerRun: ProcessRun?
   private var stage = WorkloadSummary.Stage.unknown
+  /// The keys under which it learns whether it must wait for other services of its project.
+  private let startGateKeys: [ResourceKey]
+  /// Whether a user has stopped or restarted it, so that its next start does not wait for other services.
+  private var isStartedByHand = false
 
   init(resource: Resource) {
     declared = Declared(resource)
+    startGateKeys = StartGate.keys(for: resource)
     history = ProcessHistory(Typed<V1.Process>(expecting: resource).status)
     // An earlier daemon may have ended while it waited for the clients of a deleted one.
     if ["Running", "Terminating"].contains(resource.phase) { readyRun = history.current }
   }
 
-  var references: [ResourceKey] { declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? [] }
+  var references: [ResourceKey] {
+    (declared.spec?.references.map { $0.resource(of: declared.key.owner) } ?? []) + startGateKeys
+  }
 
   mutating func restart() {
+    isStartedByHand = true
     if let run = history.current {
       replaced = (run, "Restarting", "restarting it on request")
     } else {
@@ -228,6 +236,7 @@ struct ProcessCore: WorkloadCore {
 
   private mutating func decideWithoutRun(_ spec: ProcessSpec, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if spec.isStopped, view.inFlight == nil {
+      isStartedByHand = true
       history.forgive()
       return Progress(phase: "Stopped", reason: "Stopped", message: "spec.stopped is set")
     }
@@ -254,6 +263,8 @@ struct ProcessCore: WorkloadCore {
       plan.isTransient = true
       return Progress(phase: "Pending", reason: obstacle?.reason ?? "", message: obstacle?.message ?? "")
     }
+    let startsWithNode = history.lastExit != nil && !hasRun(view) && !isStartedByHand && view.inFlight == nil
+    if startsWithNode, let progress = StartGate.obstacle(in: view) { return progress }
     if let earlier = view.parent?.turn?.startsAfter, !hasRun(view), view.inFlight == nil {
       return Progress(phase: "Pending", reason: "Waiting", message: "waiting for container \(earlier)")
     }

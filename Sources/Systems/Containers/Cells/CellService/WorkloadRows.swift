@@ -61,6 +61,6 @@ enum WorkloadRows {
   private static func health(of process: Typed<V1.Process>) -> Health { Health(phase: process.phase ?? "Pending") }
 
   private static func text(_ port: V1.Cell.Spec.Port) -> String {
-    V1.WorkloadRow.port(port.port, port.protocol.rawValue, at: port.hostAddress, port.hostPort)
+    V1.WorkloadRow.port(port.ports, port.protocol.rawValue, at: port.hostAddress, port.hostPorts)
   }
 }

@@ -112,7 +112,7 @@ extension ImageCommands {
   }
 
   static let export = Command(
-    "export", "Save an image to an archive that docker, podman and skopeo can load",
+    "export", "Save an image to an archive that docker, podman and skopeo can load", aliases: ["save"],
     options: [.value("output", "o", "FILE", "Output file [default: standard output]", completion: .files)],
     operands: [nameOperand]
   ) { arguments in

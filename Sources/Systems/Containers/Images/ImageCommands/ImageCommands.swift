@@ -9,7 +9,11 @@ public enum ImageCommands {
   public static let all = CommandSet([
     Command(
       "image", "Manage container images",
-      subcommands: [build, pull, push, tag, importArchive, export, list, inspect, history, delete, prune])
+      subcommands: [build, pull, push, tag, importArchive, export, list, inspect, history, delete, prune]
+    ).advising(["load": "use aether image import FILE"]),
+    // Docker has these at the top level too.
+    build.hidden(as: "build"), pull.hidden(as: "pull"), push.hidden(as: "push"), tag.hidden(as: "tag"),
+    list.hidden(as: "images"), delete.hidden(as: "rmi"), export.hidden(as: "save"), history.hidden(as: "history"),
   ])
 
   static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0", completion: .dynamic("images"))
@@ -24,9 +28,15 @@ public enum ImageCommands {
   private static let pull = Command(
     "pull", "Pull an image from its registry",
     discussion: logins,
-    options: [.json], operands: [nameOperand]
+    options: [
+      .value("platform", nil, "PLATFORM", "Pull the image for this platform, such as linux/arm64"),
+      .flag("quiet", "q", "Do not show the progress"), .json,
+    ], operands: [nameOperand]
   ) { arguments in
-    try print(try await ImageSource(arguments.operand("IMAGE") ?? "").pull(APIClient(arguments)), arguments)
+    var source = ImageSource(arguments.operand("IMAGE") ?? "")
+    source.platform = arguments.value("platform")
+    source.showsProgress = !arguments.flag("quiet")
+    try print(try await source.pull(APIClient(arguments)), arguments)
     return 0
   }
 
@@ -77,26 +87,45 @@ public enum ImageCommands {
   }
 
   private static let list = Command(
-    "list", "List the images on the node",
-    options: [.json]
+    "list", "List the images on the node", aliases: ["ls"],
+    options: [
+      .json, OwnerScope.option, .flag("quiet", "q", "Print only the digests"),
+      .flag("all", "a", "Accepted for compatibility; images without a name are always listed"),
+    ],
+    operands: [Operand("IMAGE", "only this image; without a tag, all its tags", .optional, completion: .dynamic("images"))]
   ) { arguments in
-    let answer = try await APIClient(arguments).call("GET", "/v1/images")
-    var table = Table(["NAME", "DIGEST", "SIZE", "AGE"])
-    for image in V1.ListImagesAnswer(answer).items {
-      for name in image.names.nonEmpty ?? [""] {
-        table.add([
+    let scope = try OwnerScope(arguments)
+    func isWanted(_ name: String) -> Bool {
+      guard let wanted = arguments.operand("IMAGE") else { return true }
+      return name == wanted || name.hasPrefix(wanted + ":") || name.hasPrefix(wanted + "@")
+    }
+    var answer = V1.ListImagesAnswer(try await scope.reader.call("GET", "/v1/images"))
+    answer.items = answer.items.filter { ($0.names.nonEmpty ?? [""]).contains(where: isWanted) }
+    if arguments.flag("quiet") {
+      try Output.write(answer.items.map { $0.digest + "\n" }.joined())
+      return 0
+    }
+    var table = Table(scope.cells(owner: "OWNER", ["NAME", "DIGEST", "SIZE", "AGE"]))
+    for image in answer.items {
+      for name in image.names.nonEmpty ?? [""] where isWanted(name) {
+        let cells = [
           name, String(image.digest.dropFirst(7).prefix(12)), Readable.bytes(image.size),
           Readable.age(.now() - image.createdAt),
-        ])
+        ]
+        table.add(scope.cells(owner: image.owner, cells))
       }
     }
-    try Output.write(answer, arguments, or: table.text)
+    try Output.write(answer.json, arguments, or: table.text)
+    if !arguments.wantsJSON { await scope.noteOtherOwners(have: "images", at: "/v1/images") }
     return 0
   }
 
   private static let delete = Command(
-    "delete", "Move images to the trash; cells that use one keep it", aliases: ["remove"],
-    options: [.flag("purge", nil, "Erase them immediately instead")],
+    "delete", "Move images to the trash; cells that use one keep it", aliases: ["remove", "rm"],
+    options: [
+      .flag("purge", nil, "Erase them immediately instead"),
+      .flag("force", "f", "Accepted for compatibility; an image that is in use can always be deleted"),
+    ],
     operands: [Operand("IMAGE", "name or digest", .atLeastOne, completion: .dynamic("images"))]
   ) { arguments in
     let client = try APIClient(arguments)
@@ -109,12 +138,16 @@ public enum ImageCommands {
   }
 
   private static let prune = Command(
-    "prune", "Erase build caches and all users' unused images that are untagged or in the trash", options: [.json]
+    "prune", "Erase build caches and all users' unused images that are untagged or in the trash",
+    options: [.json, .flag("force", "f", "Accepted for compatibility; there is no question")]
   ) { arguments in
     let answer = V1.ImagePrune(try await APIClient(arguments).call("POST", "/v1/image-prunes"))
     try Output.write(
       answer.json, arguments,
       or: "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n")
     return 0
-  }
+  }.advising([
+    "-a --all": "an image with a name is kept, since it may exist nowhere else. To free its space, run "
+      + "aether image rm IMAGE, and then aether image prune"
+  ])
 }

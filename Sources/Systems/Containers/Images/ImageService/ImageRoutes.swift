@@ -1,3 +1,4 @@
+import Containerfile
 import ContainersSchema
 import Control
 import Gateway
@@ -39,7 +40,7 @@ struct ImageRoutes: Sendable {
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let images = service.store.images(owner: try caller(context, to: .get).user).filter { !service.store.isDeleted($0) }
+    let images = service.store.images(owner: try caller(context, to: .get).listedOwner).filter { !service.store.isDeleted($0) }
     return try .json(text: JSON.object(["items": .array(images.map { $0.json() })]).bytes())
   }
 
@@ -153,11 +154,24 @@ struct ImageRoutes: Sendable {
     let caller = try caller(context, to: .apply)
     var reader = try FieldReader(try await request.document(), path: "")
     let name = try reader.string("name")
+    let platform = try Self.platform(try reader.optionalString("platform"))
     let logins = try GivenLogins(&reader)
     try reader.refuseUnknown()
     return try await .transfer { [service] progress in
-      try await service.pull(ImageReference(name), for: caller, logins: logins, progress: progress).json(asked: name)
+      try await service.pull(ImageReference(name), platform: platform, for: caller, logins: logins, progress: progress)
+        .json(asked: name)
     }
+  }
+
+  /// Parses the platform of a pull. Returns `nil` for that of the node.
+  private static func platform(_ text: String?) throws(APIError) -> Platform? {
+    guard let text else { return nil }
+    let node = BuildPlatform(architecture: Platform.currentArchitecture)
+    guard let wanted = BuildPlatform(text, on: node) else {
+      throw .invalid("platform", "is \"\(text.prefix(80))\"", accepted: BuildPlatform.accepted)
+    }
+    if wanted.hasSameOSAndArchitecture(as: node) { return nil }
+    return Platform(os: wanted.os, architecture: wanted.architecture, variant: wanted.variant)
   }
 
   private func told<Value>(_ body: () throws(ImageError) -> Value) throws(APIError) -> Value {

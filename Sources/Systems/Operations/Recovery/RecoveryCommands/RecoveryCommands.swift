@@ -7,7 +7,7 @@ import OperationsSchema
 
 /// `aether trash` and `aether backup`.
 public enum RecoveryCommands {
-  public static let all = CommandSet([TrashCommands.command, BackupCommands.command])
+  public static let all = CommandSet([TrashCommands.command, BackupCommands.command, SystemCommands.command])
 
   static let asOption = Option.value("as", nil, "NAME", "Restore it under a different name")
 

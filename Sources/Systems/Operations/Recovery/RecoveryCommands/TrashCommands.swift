@@ -44,20 +44,23 @@ enum TrashCommands {
     return found[0]
   }
 
-  private static let list = Command("list", "List the contents of the trash", options: [.json]) {
+  private static let list = Command("list", "List the contents of the trash", options: [.json, OwnerScope.option]) {
     arguments in
-    let items = try await contents(APIClient(arguments)).items
-    var table = Table(["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"])
+    let scope = try OwnerScope(arguments)
+    let items = try await contents(scope.reader).items
+    var table = Table(scope.cells(owner: "OWNER", ["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"]))
     let now = Timestamp.now()
     for item in items {
-      table.add([
+      let cells = [
         Readable.line(item.id), title(item), Readable.bytes(item.bytes), Readable.age(now - item.deletedAt) + " ago",
         "in " + Readable.age(max(.zero, item.expiresAt - now)), item.node ?? "",
-      ])
+      ]
+      table.add(scope.cells(owner: item.owner, cells))
     }
     let json: JSON = ["items": items.json]
     try Output.write(
       json, arguments, or: items.isEmpty ? "the trash is empty\n" : table.text)
+    if !arguments.wantsJSON { await scope.noteOtherOwners(have: "deleted resources", at: "/v1/trash") }
     return 0
   }
 

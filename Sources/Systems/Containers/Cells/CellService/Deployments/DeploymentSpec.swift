@@ -34,7 +34,9 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     isStopped = spec.stopped == true
     template = Template(json)
     let parts = template.parts(Metadata(name: "replica", owner: ""))
-    ports = (parts.first?.cell?.spec.ports ?? []).map(PublishedPort.init(spec:))
+    do { ports = try PublishedPort.all(in: parts.first?.cell?.spec.ports ?? []) } catch {
+      throw error.movingFields(parts[0].pathInTemplate)
+    }
     references = parts.flatMap(\.references)
     let rollout = spec.rollout
     // Two versions of a database on the same files destroy them.
@@ -79,8 +81,9 @@ extension ReplicaTemplate {
       } catch { throw error.movingFields(part.pathInTemplate) }
     }
     if let old = previous.flatMap({ try? DeploymentSpec<Self>($0.spec) }), !old.isStopped, !spec.isStopped {
-      for (index, port) in spec.ports.map(\.host).enumerated()
-      where old.ports.contains(where: { $0.host != port && $0.host.overlaps(port) }) {
+      if let port = PublishedPort.first(of: spec.ports, overlapping: old.ports),
+        let index = parts(of: resource).first?.cell?.spec.ports.firstIndex(where: port.isDeclared)
+      {
         throw .invalid(
           "\(cellPath).ports[\(index)].hostAddress", "overlaps the address at which the running replicas listen",
           accepted: "this change after `aether stop \(resource.metadata.name)`")

@@ -14,11 +14,12 @@ extension CellSpec {
     if isInMachine, declared.network?.dns.isEmpty == false {
       throw .invalid("spec.network.dns", "is not possible in a machine", accepted: "network.dns of the daemon")
     }
-    for (index, port) in publishedPorts.enumerated() where port.isDirect {
+    for (index, port) in declared.ports.map(PublishedPort.init(spec:)).enumerated() where port.isDirect {
       let address = IPNetwork(port.hostAddress)
       let clientAddress = declared.ports[index].clientAddress
       let problems = [
         (port.transport == .udp || port.isHTTP, "needs protocol: tcp"),
+        (declared.ports[index].hostPorts.count > 1, "is not possible for a range of ports"),
         (clientAddress != nil && clientAddress != .keep, "always keeps the address of clients"),
         (
           address == IPNetwork("::1") || (address?.isIPv6 == false && address?.address.first == 127),

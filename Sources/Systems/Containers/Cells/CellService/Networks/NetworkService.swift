@@ -52,7 +52,9 @@ public struct NetworkService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     let task = Task { await reconciler.run() }
+    let names = Task { await reconciler.networks.reserveProjectNames(from: gateway.store) }
     return {
+      names.cancel()
       task.cancel()
       await task.value
     }
