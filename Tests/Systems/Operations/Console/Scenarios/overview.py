@@ -44,6 +44,23 @@ def declared_rows(node, user):
     expect(page.get_by_role("log")).to_contain_text("started in idle")
 
 
+def other_owners(node, user):
+    """An administrator is told of what other owners have, and can list and open it."""
+    node.sh("aether user add ada; aether --owner ada run -d --name hers -- sleep 999")
+    page = user.page
+    for place in ["cells", "workloads"]:
+        user.go(place)
+        expect(page.get_by_text(f"The {place} of other owners (ada) are not shown")).to_be_visible()
+    user.check()
+    user.press("Show all owners")
+    row = page.get_by_role("table", name="The workloads of all owners").get_by_role("row", name="hers")
+    expect(row).to_contain_text("ada")
+    user.check()
+    user.press("Open", within=row)
+    expect(page.get_by_role("heading", level=1)).to_have_text("Cells / hers")
+    expect(page.get_by_role("button", name="root for ada")).to_be_visible()
+
+
 def sorting(node, user):
     page = user.go("workloads")
     heading = page.get_by_role("columnheader", name="Name")
@@ -163,7 +180,7 @@ def overview(node):
         expect(user.go("").get_by_role("region", name="Host")).to_be_visible()
         user.check()
         page.set_viewport_size({"width": 1440, "height": 900})
-        for task in [declared_rows, sorting, bulk_actions]:
+        for task in [declared_rows, sorting, bulk_actions, other_owners]:
             task(node, user)
 
 
