@@ -60,7 +60,13 @@ function AllOwnersDialog(props: { things: string; load: () => Promise<Row[]>; on
       <Problem error={result.error} />
       {!result.rows && !result.error && <Loading />}
       {result.rows && (
-        <Table label={title} columns={columns} rows={result.rows} rowKey={(_, index) => index} rowsMax={rowsMax} />
+        <Table
+          label={title}
+          columns={columns}
+          rows={result.rows}
+          rowKey={(_, index) => index}
+          rowsMax={rowsMax}
+        />
       )}
     </Dialog>
   );

@@ -47,7 +47,8 @@ public struct ImageSource: Sendable {
     defer { if showsProgress { Self.show(progress: "") } }
     var last = JSON.null
     try await client.lines(
-      "POST", path, body: request.with(["destination": destination?.json, "platform": platform?.json, "credentials": credentials])
+      "POST", path,
+      body: request.with(["destination": destination?.json, "platform": platform?.json, "credentials": credentials])
     ) { line in
       last = line
       let progress = V1.PullProgress(line)

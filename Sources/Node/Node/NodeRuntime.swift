@@ -221,7 +221,9 @@ public actor NodeRuntime {
       for cell in outermost {
         let awaited = (predecessors[cell.id] ?? []).compactMap { ended[$0] }
         group.addTask {
-          if !awaited.isEmpty { _ = try? await withTimeout(timeout) { for latch in awaited { try await latch.wait() } } }
+          if !awaited.isEmpty {
+            _ = try? await withTimeout(timeout) { for latch in awaited { try await latch.wait() } }
+          }
           await [cell].endWork(inside: inside)
           ended[cell.id]?.open()
         }

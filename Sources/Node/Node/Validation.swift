@@ -32,7 +32,9 @@ extension CellConfiguration {
       throw .invalid(field: "namespaces.pid", message: "needs a mount namespace, whose /proc shows the processes")
     }
     try validateExposure()
-    if ports.count > PublishedPort.countMax { throw .invalid(field: "ports", message: "at most \(PublishedPort.countMax)") }
+    if ports.count > PublishedPort.countMax {
+      throw .invalid(field: "ports", message: "at most \(PublishedPort.countMax)")
+    }
     for port in ports {
       if port.cellPort == 0 { throw .invalid(field: "ports.cellPort", message: "expected 1 to 65535") }
       if SocketAddress(literal: port.hostAddress, port: 0) == nil {

@@ -126,7 +126,9 @@ extension ParsedArguments {
     var letters = letters
     while let letter = letters.popFirst() {
       // The letter of a subcommand hides that of its parent, as in `compose -f FILE logs -f`.
-      guard let option = options.last(where: { $0.short == letter }) else { throw error("unknown option -\(letter)" + (command.advice(for: "-\(letter)") ?? "")) }
+      guard let option = options.last(where: { $0.short == letter }) else {
+        throw error("unknown option -\(letter)" + (command.advice(for: "-\(letter)") ?? ""))
+      }
       if option.kind == .flag {
         try take(option, "-\(letter)", nil, arguments, &index)
       } else {
@@ -154,6 +156,8 @@ extension ParsedArguments {
         words = []
       }
     }
-    if let extra = words.first { throw error("unexpected argument \(extra)" + (command.advice(for: Command.anyOperand) ?? "")) }
+    if let extra = words.first {
+      throw error("unexpected argument \(extra)" + (command.advice(for: Command.anyOperand) ?? ""))
+    }
   }
 }

@@ -45,7 +45,8 @@ public enum Program {
 
   /// What to use instead of the commands of Docker that Aether does not have.
   private static let dockerAlternatives: KeyValuePairs<String, String> = [
-    "container": "leave this word out: aether ps, run, exec, logs, start, stop, restart, inspect and rm act on containers",
+    "container":
+      "leave this word out: aether ps, run, exec, logs, start, stop, restart, inspect and rm act on containers",
     "ls list": "aether ps lists workloads, and aether get KIND lists the resources of a kind",
     "stats": "use aether top",
     "info": "use aether version and aether doctor",

@@ -7,7 +7,9 @@ from node import Collected, main, same, scenario, until, write
 
 
 def import_box(node, prefix=""):
-    node.sh(f"mkdir -p files/bin; cp /bin/busybox files/bin; tar -C files -cf box.tar .; {prefix} aether image import box.tar --name box")
+    node.sh(
+        f"mkdir -p files/bin; cp /bin/busybox files/bin; tar -C files -cf box.tar .; {prefix} aether image import box.tar --name box"
+    )
 
 
 @scenario
@@ -39,7 +41,10 @@ def every_list_can_show_all_owners(node):
     same({item["owner"] for item in json.loads(node.sh("aether top -A -o json"))["items"]}, {"ada"})
     same(node.sh("aether swarm list -A").split()[0], "OWNER")
 
-    watches = [Collected(node.spawn(f"aether {command} -A", stdout=subprocess.PIPE).stdout) for command in ["get volumes -w", "watch volumes"]]
+    watches = [
+        Collected(node.spawn(f"aether {command} -A", stdout=subprocess.PIPE).stdout)
+        for command in ["get volumes -w", "watch volumes"]
+    ]
     node.sh(f"{ada} aether volume create later")
     for watch in watches:
         watch.until(lambda line: "ada " in line and "later" in line)
@@ -50,17 +55,25 @@ def short_verbs_of_docker(node):
     node.start()
     import_box(node)
     write(node.folder + "/files/Dockerfile", "FROM box\nENV A=1\n")
-    node.sh("aether build -q -t shop:1 files; aether tag shop:1 shop:2; aether save -o shop.tar shop:1; aether history shop:1")
+    node.sh(
+        "aether build -q -t shop:1 files; aether tag shop:1 shop:2; aether save -o shop.tar shop:1; aether history shop:1"
+    )
     same([row.split()[0] for row in node.sh("aether images shop").splitlines()[1:]], ["shop:1", "shop:2"])
     node.sh("aether rmi shop:2; aether image rm -f $(aether image ls -q shop); aether image prune -f")
     same([row.split()[0] for row in node.sh("aether image ls").splitlines()[1:]], ["box:latest"])
     node.refuses("aether pull --platform linux/z80 box", 'platform is "linux/z80"')
 
-    node.sh("aether network create --subnet 172.28.0.0/24 --internal --label tier=back used; aether network create spare")
+    node.sh(
+        "aether network create --subnet 172.28.0.0/24 --internal --label tier=back used; aether network create spare"
+    )
     same(node.get("network used")["spec"], {"range": "172.28.0.0/24", "internal": True})
     node.refuses("aether network create used", "already exists")
-    node.sh("aether volume create spare; aether run -d --name web --network used -v used:/data box /bin/busybox sleep 999; aether stop web")
-    assert "cell web" in node.sh("aether volume inspect used") and "172.28.0.0/24" in node.sh("aether network inspect used")
+    node.sh(
+        "aether volume create spare; aether run -d --name web --network used -v used:/data box /bin/busybox sleep 999; aether stop web"
+    )
+    assert "cell web" in node.sh("aether volume inspect used") and "172.28.0.0/24" in node.sh(
+        "aether network inspect used"
+    )
     same(node.sh("aether volume prune -f"), "volume spare is unused")
     assert node.sh("aether volume prune -a", "n\n").endswith("nothing was deleted")
     same(node.sh("aether volume prune -af; aether network prune -f"), "volume spare deleted\nnetwork spare deleted")

@@ -27,7 +27,12 @@ class Journal:
         script = f"""trap '{last_words}; echo -{name} >>/journal/events; exit' TERM
             echo +{name} >>/journal/events; httpd -h /etc; while :; do sleep 1 & wait $$!; done"""
         check = {"test": f"test -e /journal/{name}", "interval": "200ms", "retries": 100000}
-        return {"image": "box", "volumes": [self.folder + ":/journal"], "command": ["sh", "-c", script], "healthcheck": check} | fields
+        return {
+            "image": "box",
+            "volumes": [self.folder + ":/journal"],
+            "command": ["sh", "-c", script],
+            "healthcheck": check,
+        } | fields
 
     def heal(self, *names):
         for name in names:

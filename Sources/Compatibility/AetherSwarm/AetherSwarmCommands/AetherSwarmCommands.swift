@@ -48,7 +48,9 @@ public enum AetherSwarmCommands {
     return 0
   }
 
-  private static let list = Command("list", "List the swarms on this node", options: [SwarmClient.output, OwnerScope.option]) {
+  private static let list = Command(
+    "list", "List the swarms on this node", options: [SwarmClient.output, OwnerScope.option]
+  ) {
     arguments in
     let scope = try OwnerScope(arguments)
     var items: [JSON] = []

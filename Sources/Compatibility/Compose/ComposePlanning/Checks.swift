@@ -69,6 +69,7 @@ extension Translation {
     switch resource.kind {
     case V1.Secret.kind: "create it: aether secret create \(resource.metadata.name) value=@FILE"
     case V1.Config.kind: "declare a Config with that name, and the content in data.value"
+    case V1.Network.kind: "create it: aether network create \(resource.metadata.name)"
     case let kind:
       "create it: echo '{kind: \(kind), metadata: {name: \(resource.metadata.name)}, spec: {}}' | aether apply -f -"
     }
@@ -93,10 +94,11 @@ extension Translation {
 extension Surroundings {
   package static var hostHasIPv6: Bool { (try? Files.text("/proc/net/if_inet6"))?.isEmpty == false }
 
-  /// Asks the daemon whether the caller is an administrator, and which host ports the existing pods publish.
+  /// Asks the daemon whether the caller is an administrator, which host ports pods publish, and which networks exist.
   package mutating func load(from api: some ProjectAPI) async throws {
     isAdministrator = V1.Caller(try await api.call("GET", "/v1/caller", body: .none)).roles.contains("admin")
     for pod in try await api.listAll(V1.Pod.self) { ports[pod.name] = Set(pod.spec.ports.flatMap(\.hostPorts)) }
+    networks = Set(try await api.listAll(V1.Network.kind).map(\.name))
   }
 }
 

@@ -139,7 +139,8 @@ extension Translation {
     }
     // `::` takes the port for IPv4 as well.
     let everywhere = Set(all.filter { $0.hostAddress == "::" }.map { $0.without(.hostAddress).json.text() })
-    return all.filter { $0.hostAddress == "::" || !everywhere.contains($0.without(.hostAddress).json.text()) }.withRanges
+    return all.filter { $0.hostAddress == "::" || !everywhere.contains($0.without(.hostAddress).json.text()) }
+      .withRanges
   }
 
   /// Where the file leaves a choice, the same port at each `up`, as long as nothing else has it.
@@ -155,12 +156,15 @@ extension Translation {
     let pod = project.pod(of: name)
     let choices = range.lowerBound == 0 ? Self.freePorts : Int64(range.lowerBound)...Int64(range.upperBound)
     var start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0
-    if let previous, range.lowerBound == 0, choices.contains(previous) { start = Int(previous - choices.lowerBound) + 1 }
+    if let previous, range.lowerBound == 0, choices.contains(previous) {
+      start = Int(previous - choices.lowerBound) + 1
+    }
     var free: Int64?
     for offset in 0..<choices.count {
       guard findings.spend(8 + surroundings.ports.count * 8, at: port.place) else { return nil }
       let candidate = choices.lowerBound + Int64((start + offset) % choices.count)
-      let isTaken = chosenPorts.contains(candidate) || surroundings.ports.contains { $0 != pod && $1.contains(candidate) }
+      let isTaken =
+        chosenPorts.contains(candidate) || surroundings.ports.contains { $0 != pod && $1.contains(candidate) }
       if isTaken { continue }
       free = candidate
       break

@@ -12,6 +12,8 @@ public struct Surroundings: Sendable {
   public var images: [String: V1.Image] = [:]
   /// Published ports by the pod or cell that has them.
   public var ports: [String: Set<Int64>] = [:]
+  /// The names of the networks that exist.
+  public var networks: Set<String> = []
   /// Known to be one, who may mount private files for reading, too.
   public var isAdministrator = false
   public var hasIPv6 = false
@@ -129,13 +131,24 @@ public struct Translation: Sendable {
 
   /// The name of the resource for a network, volume, secret or config of the project.
   func name(of key: String, in section: String) -> String {
-    Names.resource(project.declarations[section]?[key]?["name"]?.text ?? key)
+    let declaration = project.declarations[section]?[key]
+    return resourceName(declaration?["name"]?.text ?? key, of: declaration, isNetwork: section == "networks")
+  }
+
+  /// Unlike other resources, a network can have underscores in its name, as after `aether network create my_net`.
+  private func resourceName(_ given: String, of declaration: Value?, isNetwork: Bool) -> String {
+    let usual = Names.resource(given)
+    guard isNetwork, declaration?["external"]?.flag == true, !surroundings.networks.contains(usual) else {
+      return usual
+    }
+    return surroundings.networks.contains(given) ? given : usual
   }
 
   mutating func share(_ kind: String, _ spec: JSON, _ declaration: Value, name: String? = nil) {
     guard findings.spend(shared.count * 64, at: declaration.place) else { return }
     let given = name ?? declaration["name"]?.text ?? ""
-    let resource = resource(kind, Names.resource(given), spec, for: given, of: declaration)
+    let name = resourceName(given, of: declaration, isNetwork: kind == V1.Network.kind)
+    let resource = resource(kind, name, spec, for: given, of: declaration)
     guard !shared.contains(where: { $0.resource.identity == resource.identity }) else { return }
     shared.append(
       Shared(resource: resource, isExternal: declaration["external"]?.flag == true, place: declaration.place))

@@ -74,7 +74,8 @@ extension CellNetworks {
         network.keys.contains(where: { state.declared[$0]?.reachesOwnPorts == true })
       else { return false }
       return state.published.values.contains { cellPorts in
-        cellPorts.owner.utf8Bytes == network.owner.utf8Bytes && cellPorts.ranges.contains { $0.first.listens(at: address) }
+        cellPorts.owner.utf8Bytes == network.owner.utf8Bytes
+          && cellPorts.ranges.contains { $0.first.listens(at: address) }
       }
     }
   }

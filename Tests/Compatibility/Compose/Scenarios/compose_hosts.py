@@ -52,8 +52,8 @@ def ask(port, kind=socket.SOCK_STREAM, address="127.0.0.1"):
 @scenario
 def own_names_come_first(node):
     start(node)
-    node.sh("aether network create proxy")
-    networks = {"store": {}, "proxy": {"external": True}}
+    node.sh("aether network create the_proxy")
+    networks = {"store": {}, "proxy": {"external": True, "name": "the_proxy"}}
 
     def server(project, *names):
         return IDLE | {"command": f"sh -c 'echo {project} >/tmp/index.html; exec httpd -f -h /tmp'", "networks": names}
@@ -67,7 +67,13 @@ def own_names_come_first(node):
     def answer(name, command="exec -T"):
         return node.result(f"{compose} {command} app wget -qO- {name}").stdout.strip()
 
-    for name, project in [("db", "shop"), ("cache", "shop"), ("search", "blog"), ("db.proxy", "blog")]:
+    for name, project in [
+        ("db", "shop"),
+        ("cache", "shop"),
+        ("search", "blog"),
+        ("db.the_proxy", "blog"),
+        ("blog-db", "blog"),
+    ]:
         same(until(lambda name=name: answer(name)), project)
     same({answer("cache") for _ in range(10)}, {"shop"})
     same(answer("db", "run --rm -T"), "shop")
@@ -90,11 +96,19 @@ def later_mounts(node):
             "shares": IDLE | {"volumes": [f"{disks}:/disks:rshared"], "privileged": True},
         }
         compose = declare(node, services)
-        node.sh(f"{compose} up -d; aether run -d --name plain --mount type=bind,src={disks},dst=/disks,bind-propagation=slave box sleep 999")
+        node.sh(
+            f"{compose} up -d; aether run -d --name plain --mount type=bind,src={disks},dst=/disks,bind-propagation=slave box sleep 999"
+        )
         node.sh("mount -t tmpfs nas disks/nas; touch disks/nas/film")
-        for command, seen in [(f"{compose} exec -T follows", "film"), (f"{compose} exec -T private", ""), ("aether exec plain --", "film")]:
+        for command, seen in [
+            (f"{compose} exec -T follows", "film"),
+            (f"{compose} exec -T private", ""),
+            ("aether exec plain --", "film"),
+        ]:
             same(node.sh(f"{command} ls /disks/nas"), seen)
-        node.sh(f"{compose} exec -T shares sh -c 'mount -t tmpfs own /disks/own; touch /disks/own/made'; test -e disks/own/made")
+        node.sh(
+            f"{compose} exec -T shares sh -c 'mount -t tmpfs own /disks/own; touch /disks/own/made'; test -e disks/own/made"
+        )
 
         # A restart builds the container's mounts again, also with another daemon.
         node.kill()
@@ -105,14 +119,22 @@ def later_mounts(node):
         assert "is not on a shared mount" in node.result(f"aether run --rm -v {disks}/plain:/d:rslave box true").stderr
         node.refuses(f"aether run --rm -v {disks}/plain:/d:rshared box true", "is not on a shared mount")
         node.refuses(f"aether run --rm -v {node.folder}:/d:rshared box true", "cannot hide the daemon's files")
-        node.refuses(f"aether run --rm -v {disks}:/d:rshared --tmpfs /d/own box true", "spec.mounts[0].propagation is rshared")
-        node.refuses(f"aether run --rm --isolation machine -v {disks}:/d:rslave box true", "propagation is not possible in a machine")
+        node.refuses(
+            f"aether run --rm -v {disks}:/d:rshared --tmpfs /d/own box true", "spec.mounts[0].propagation is rshared"
+        )
+        node.refuses(
+            f"aether run --rm --isolation machine -v {disks}:/d:rslave box true",
+            "propagation is not possible in a machine",
+        )
         node.refuses("aether run --rm -v data:/d:rslave box true", "not for a volume")
         wrong = IDLE | {"volumes": [{"type": "bind", "source": disks, "target": "/d", "bind": {"propagation": "up"}}]}
         node.refuses(declare(node, {"a": wrong}, "wrong") + " up -d", "bind.propagation")
 
         node.sh("aether user add ada; aether user add bob")
-        ada, bob = [f"AETHER_TOKEN={node.sh('aether user token ' + name)} aether run --rm -v {disks}:/d:ro" for name in ["ada", "bob"]]
+        ada, bob = [
+            f"AETHER_TOKEN={node.sh('aether user token ' + name)} aether run --rm -v {disks}:/d:ro"
+            for name in ["ada", "bob"]
+        ]
         node.sh(f"{ada} -- true; {bob},rslave -- true".replace(":/d:", ":/tmp/d:"))
         node.refuses(f"{ada},rslave -- true", "spec.mounts[0].propagation shows later mounts")
         node.refuses(f"{bob},rshared -- true", "spec.mounts[0].propagation is rshared")
@@ -124,15 +146,25 @@ def later_mounts(node):
 def ranges_of_ports(node):
     start(node, policy={"hostPorts": ["1024-12500"]})
     write(node.folder + "/echo.py", ECHO)
-    ports = [{"port": 30000, "hostPort": 12000, "count": 1500, "protocol": each, "hostAddress": "0.0.0.0"} for each in ["tcp", "udp"]]
-    container = {"name": "main", "command": ["/usr/bin/python3", "-c", ECHO, "30000", "1500"], "limits": {"openFiles": 4096}}
+    ports = [
+        {"port": 30000, "hostPort": 12000, "count": 1500, "protocol": each, "hostAddress": "0.0.0.0"}
+        for each in ["tcp", "udp"]
+    ]
+    container = {
+        "name": "main",
+        "command": ["/usr/bin/python3", "-c", ECHO, "30000", "1500"],
+        "limits": {"openFiles": 4096},
+    }
     node.apply("Pod", "turn", containers=[container | {"probes": {"readiness": {"tcp": 31499}}}], ports=ports)
     node.sh("ip address add 192.168.77.1/32 dev lo")
 
     def expect_answers():
         for offset in [0, 1, 750, 1498, 1499]:
             for kind in [socket.SOCK_STREAM, socket.SOCK_DGRAM]:
-                same([ask(12000 + offset, kind, address) for address in ["127.0.0.1", "192.168.77.1"]], [30000 + offset] * 2)
+                same(
+                    [ask(12000 + offset, kind, address) for address in ["127.0.0.1", "192.168.77.1"]],
+                    [30000 + offset] * 2,
+                )
 
     until(lambda: "ready" in node.sh("aether logs turn"))
     expect_answers()
@@ -150,19 +182,29 @@ def ranges_of_ports(node):
     node.apply("Cell", "late", wait="Failed", ports=[{"port": 80, "hostPort": 13499}])
     assert "belongs to pod turn" in node.get("cell late")["status"]["message"]
     node.sh("aether user add ada")
-    node.refuses(f"AETHER_TOKEN={node.sh('aether user token ada')} aether run -d -p 12400-12600:12400-12600 -- sleep 9", "includes 12501")
+    node.refuses(
+        f"AETHER_TOKEN={node.sh('aether user token ada')} aether run -d -p 12400-12600:12400-12600 -- sleep 9",
+        "includes 12501",
+    )
     for wrong, message in [
         ([{"port": 65000, "hostPort": 2000, "count": 1000}], "spec.ports[0].count ends the range at port 65999"),
         ([{"port": 1, "hostPort": 2000, "count": 100}, {"port": 1, "hostPort": 2099}], "like spec.ports[0]"),
         ([{"port": 1, "hostPort": 2000, "count": 20000}, {"port": 1, "hostPort": 1}], "spec.ports has 20001 ports"),
     ]:
-        node.refuses("aether apply -f -", message, json.dumps({"kind": "Cell", "metadata": {"name": "wrong"}, "spec": {"ports": wrong}}))
+        node.refuses(
+            "aether apply -f -",
+            message,
+            json.dumps({"kind": "Cell", "metadata": {"name": "wrong"}, "spec": {"ports": wrong}}),
+        )
 
 
 @scenario
 def ranges_in_compose_and_run(node):
     start(node)
-    server = IDLE | {"command": WEB_SERVER, "ports": ["14000-14999:15000-15999", "16000-16099:65436-65535/udp", "7000-7099"]}
+    server = IDLE | {
+        "command": WEB_SERVER,
+        "ports": ["14000-14999:15000-15999", "16000-16099:65436-65535/udp", "7000-7099"],
+    }
     compose = declare(node, {"turn": server, "few": IDLE | {"ports": ["17000-17002:80-82"]}})
     node.sh(f"{compose} up -d")
     same([port.get("count") for port in node.get("pod shop-turn")["spec"]["ports"]][:2], [1000, 100])

@@ -23,7 +23,8 @@ enum NetworkCommands {
       For policies and bandwidth limits, declare it with `aether apply`; see `aether explain network`.
       """,
     options: [
-      .value("subnet", nil, "CIDR", "Range of addresses, for IPv4 or IPv6 [default: chosen by the node]", isRepeatable: true),
+      .value(
+        "subnet", nil, "CIDR", "Range of addresses, for IPv4 or IPv6 [default: chosen by the node]", isRepeatable: true),
       .flag("internal", nil, "Block outbound traffic through this network"),
       .flag("ipv6", nil, "Also give members an IPv6 address"),
       .value("label", nil, "NAME=VALUE", "Add a label", isRepeatable: true),

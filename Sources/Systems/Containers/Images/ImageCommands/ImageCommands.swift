@@ -92,7 +92,9 @@ public enum ImageCommands {
       .json, OwnerScope.option, .flag("quiet", "q", "Print only the digests"),
       .flag("all", "a", "Accepted for compatibility; images without a name are always listed"),
     ],
-    operands: [Operand("IMAGE", "only this image; without a tag, all its tags", .optional, completion: .dynamic("images"))]
+    operands: [
+      Operand("IMAGE", "only this image; without a tag, all its tags", .optional, completion: .dynamic("images"))
+    ]
   ) { arguments in
     let scope = try OwnerScope(arguments)
     func isWanted(_ name: String) -> Bool {

@@ -40,7 +40,9 @@ struct ImageRoutes: Sendable {
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let images = service.store.images(owner: try caller(context, to: .get).listedOwner).filter { !service.store.isDeleted($0) }
+    let images = service.store.images(owner: try caller(context, to: .get).listedOwner).filter {
+      !service.store.isDeleted($0)
+    }
     return try .json(text: JSON.object(["items": .array(images.map { $0.json() })]).bytes())
   }
 

@@ -11,7 +11,9 @@ public enum VolumeCommands {
   public static let all = CommandSet([
     Command(
       "volume", "Manage volumes: persistent directories that outlive cells",
-      subcommands: [create, backup, restore] + KindCommands.all("volumes") + [KindCommands.inspect("volumes"), PruneCommand.volumes]),
+      subcommands: [create, backup, restore] + KindCommands.all("volumes") + [
+        KindCommands.inspect("volumes"), PruneCommand.volumes,
+      ]),
     CopyCommand.command,
   ])
 

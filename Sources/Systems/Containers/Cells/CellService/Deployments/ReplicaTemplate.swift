@@ -88,7 +88,9 @@ extension ReplicaTemplate {
 extension V1.Process.Spec {
   /// Makes a process without a probe of its readiness ready when the first published TCP port accepts connections.
   mutating func probeFirst(of ports: [V1.Cell.Spec.Port]) {
-    guard !decidesReadiness, let port = ports.first(where: { $0.protocol != .udp && $0.ports.count == 1 })?.port else { return }
+    guard !decidesReadiness, let port = ports.first(where: { $0.protocol != .udp && $0.ports.count == 1 })?.port else {
+      return
+    }
     var probes = probes ?? .empty
     probes.readiness = .init(tcp: port)
     self.probes = probes

@@ -125,7 +125,9 @@ struct ClusterOrder: Sendable {
           for (name, pod) in found { pods[name]?.containers += pod.containers }
         }
         let request = project.json.with(["pods": pods.podsJSON])
-        group.addTask { _ = try? await withTimeout(Self.timeout) { try await newsCall(request, on: receiver, gateway) } }
+        group.addTask {
+          _ = try? await withTimeout(Self.timeout) { try await newsCall(request, on: receiver, gateway) }
+        }
       }
     }
   }

@@ -72,7 +72,8 @@ extension PodProgress.Container {
   /// Takes the stored status of a process at its word.
   init(stored process: Typed<V1.Process>) {
     switch (process.phase, process.status.startedAt) {
-    case ("Running", let startedAt?), ("Unready", let startedAt?): self.init(process, run: .running(startedAt: startedAt))
+    case ("Running", let startedAt?), ("Unready", let startedAt?):
+      self.init(process, run: .running(startedAt: startedAt))
     case ("BackOff", _): self.init(process, run: .exited)
     default: self.init(process, run: .none)
     }

@@ -145,16 +145,21 @@ final class StartGate: Sendable {
     let cellIDs = Dictionary(cells.map { ($0.metadata.name, $0.metadata.uid) }) { first, _ in first }
     for process in try await store.all(V1.Process.kind, of: project) where isLocal(process) {
       guard let pod = process.metadata.labels[PodTemplate.label] else { continue }
-      let run = await run(of: process.metadata.uid, in: ResourceName.parent(process.metadata.name).flatMap { cellIDs[$0] })
+      let run = await run(
+        of: process.metadata.uid, in: ResourceName.parent(process.metadata.name).flatMap { cellIDs[$0] })
       pods[pod, default: PodProgress()].containers.append(.init(Typed(expecting: process), run: run))
     }
     return pods
   }
 
-  private func isLocal(_ process: Resource) -> Bool { membership.node == nil || process.metadata.node == membership.node }
+  private func isLocal(_ process: Resource) -> Bool {
+    membership.node == nil || process.metadata.node == membership.node
+  }
 
   private func run(of process: String, in cell: String?) async -> PodProgress.Container.Run {
-    guard let cell, let status = try? await node.host(of: cell).status(cell: cell, process: process) else { return .none }
+    guard let cell, let status = try? await node.host(of: cell).status(cell: cell, process: process) else {
+      return .none
+    }
     switch status.state {
     case .starting: return .none
     case .running(_, let startedAt): return .running(startedAt: Timestamp(wall: startedAt))

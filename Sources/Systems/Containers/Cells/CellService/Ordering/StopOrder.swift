@@ -58,7 +58,9 @@ struct StopOrder: Equatable {
     guard let bytes = try? Files.read(Self.path(in: runtime), limit: 64 << 20), let json = try? JSON.parse(bytes) else {
       return nil
     }
-    for member in json.objectValue?.members ?? [] { dependents[member.name] = member.value.arrayValue?.compactMap(\.stringValue) }
+    for member in json.objectValue?.members ?? [] {
+      dependents[member.name] = member.value.arrayValue?.compactMap(\.stringValue)
+    }
   }
 
   func save(in runtime: String) {

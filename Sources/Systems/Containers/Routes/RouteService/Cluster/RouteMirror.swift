@@ -113,9 +113,13 @@ actor RouteMirror {
 
   /// Returns the TCP ports of the host that a cell or machine publishes.
   private static func tcpHostPorts(of resource: Resource) -> [Int64] {
-    if let cell = Typed<V1.Cell>(resource) { return cell.spec.ports.filter { $0.protocol != .udp }.flatMap(\.hostPorts) }
+    if let cell = Typed<V1.Cell>(resource) {
+      return cell.spec.ports.filter { $0.protocol != .udp }.flatMap(\.hostPorts)
+    }
     guard let machine = Typed<V1.Machine>(resource) else { return [] }
-    return machine.spec.ports.filter { $0.protocol != .udp }.flatMap { ClosedRange(firstPort: $0.hostPort, count: $0.count) }
+    return machine.spec.ports.filter { $0.protocol != .udp }.flatMap {
+      ClosedRange(firstPort: $0.hostPort, count: $0.count)
+    }
   }
 
   /// Saves the plan and applies it to the proxy whenever something changes, until the task is cancelled.
