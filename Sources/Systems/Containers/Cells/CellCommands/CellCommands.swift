@@ -6,5 +6,6 @@ public enum CellCommands {
     [
       RunCommand.command, LogsCommand.command, ExecCommand.exec, EventsCommand.command, DiscoverCommand.command,
       RolloutCommands.rollout, PortForwardCommand.command, ScaleCommand.command, SSHCommand.command,
+      NetworkCommands.command,
     ] + ControlCommands.all)
 }
