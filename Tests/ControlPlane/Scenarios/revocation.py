@@ -80,6 +80,10 @@ def every_route_that_streams_or_upgrades(node):
     session = ada.call("POST", "/v1/agents/scout/sessions", status=201)["session_id"]
     for _ in range(10):
         ada.turn("scout", "x" * 900_000)
+    # The run lasts as long as the pull of its image, which nobody answers.
+    files = [{"path": "compose.yaml", "text": json.dumps({"services": {"web": {"image": address + "/service"}}})}]
+    run = ada.call("POST", "/v1/compose/runs", {"action": "up", "name": "blog", "files": files})["run"]
+    parameters = {"kinds": "deployments", "project": "blog", "run": run, "session": session}
     sleep = {"query": "command=sleep&command=999"}
     particulars = {
         "/v1/agents/{name}/exec": sleep,
@@ -102,7 +106,7 @@ def every_route_that_streams_or_upgrades(node):
         if pattern == "/socket/websocket":
             continue
         options = {"query": "follow=true" if follows else ""} | particulars.get(pattern, {})
-        path = pattern.format(kinds="deployments", name=NAMES.get(pattern.split("/")[2], pattern.split("/")[-1]), session=session)
+        path = pattern.format(name=NAMES.get(pattern.split("/")[2], pattern.split("/")[-1]), **parameters)
         opened[path] = send(ada, method, f"{path}?{options.pop('query')}", upgrades, **options)
     del node.environment["AETHER_TOKEN"]
     with ada.socket("/socket/websocket?token=" + ada.token) as phoenix:

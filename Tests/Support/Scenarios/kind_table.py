@@ -135,7 +135,17 @@ ROWS = {
     "Wire": Row(wire, ["Secret"]),
 }
 # Resources of these kinds cannot use any of SHARED_KINDS.
-WITHOUT_USES = ["App", "Automaton", "Device", "Firmware", "MachineSnapshot", "Node", "Project", "Rollout", *SHARED_KINDS]
+WITHOUT_USES = [
+    "App",
+    "Automaton",
+    "Device",
+    "Firmware",
+    "MachineSnapshot",
+    "Node",
+    "Project",
+    "Rollout",
+    *SHARED_KINDS,
+]
 
 
 def referred_kinds(schema):

@@ -40,7 +40,9 @@ export function DeployCompose(props: Props) {
   const draftKey = `${project ?? ""}/${source ?? ""}`;
   const [start, setStart] = useState<{ form: Form; note?: string } | undefined>(() => {
     const draft = text ? undefined : draftOf(draftKey);
-    if (draft) return { form: draft, note: "These are your changes that have not been deployed. Cancel discards them." };
+    if (draft) {
+      return { form: draft, note: "These are your changes that have not been deployed. Cancel discards them." };
+    }
     return project && source ? undefined : { form: blankForm(project, text) };
   });
   useEffect(() => {
@@ -55,7 +57,11 @@ export function DeployCompose(props: Props) {
 
 /** The dialog, once the form that it starts from is known. */
 function Editor(
-  { project, dropped, onClose, form: firstForm, note, draftKey }: Props & { form: Form; note?: string; draftKey: string },
+  { project, dropped, onClose, form: firstForm, note, draftKey }: Props & {
+    form: Form;
+    note?: string;
+    draftKey: string;
+  },
 ) {
   const [form, setForm] = useState(firstForm);
   const [position, setPosition] = useState<EditorPosition>({ index: 0 });
@@ -217,7 +223,12 @@ function Editor(
               {isReviewing && !activity
                 ? <Button onClick={back}>Back</Button>
                 : <Button onClick={cancel}>{activity?.isDeploying ? "Continue in the background" : "Cancel"}</Button>}
-              <Button type="submit" look="primary" disabled={!form.files[0].stored && !form.files[0].text?.trim()} aria-busy={!!activity}>
+              <Button
+                type="submit"
+                look="primary"
+                disabled={!form.files[0].stored && !form.files[0].text?.trim()}
+                aria-busy={!!activity}
+              >
                 {isReviewing ? "Deploy" : "Review"}
               </Button>
             </div>

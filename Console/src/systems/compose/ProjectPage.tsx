@@ -117,7 +117,12 @@ export function ProjectPage(
       {onUpdate && sources.length < 2 && <Button icon={upload} onClick={() => onUpdate(sources[0]?.id)}>Update</Button>}
       {onUpdate && sources.length >= 2 &&
         sources.map(({ id, files = [] }) => (
-          <Button key={id} icon={upload} title={files.join(", ")} onClick={() => onUpdate(id)}>
+          <Button
+            key={id}
+            icon={upload}
+            title={files.join(", ")}
+            onClick={() => onUpdate(id)}
+          >
             Update {files[0]?.split("/").at(-1)}
           </Button>
         ))}
@@ -170,9 +175,12 @@ export function ProjectPage(
 /** Tells of a deployment or removal that is in progress, or that has not been completed. */
 function RunNotice({ name, resource }: { name: string; resource: Resource }) {
   const { phase, message, runs = [] } = statusOf<"projects">(resource);
-  const active = runs.filter(({ state, action }) => state === "running" && ["up", "create", "down"].includes(action)).at(-1);
+  const active = runs.filter(({ state, action }) => state === "running" && ["up", "create", "down"].includes(action))
+    .at(-1);
   if (!active) {
-    return phase === "Failed" || phase === "Stopped" ? <Notice tone={phase === "Failed" ? "bad" : "warn"}>{message}</Notice> : null;
+    return phase === "Failed" || phase === "Stopped"
+      ? <Notice tone={phase === "Failed" ? "bad" : "warn"}>{message}</Notice>
+      : null;
   }
   const cancel = () => client.request("DELETE", routeOfRun(name, active.id)).catch(report);
   return (

@@ -37,7 +37,14 @@ export default function Projects({ rest: [name, ...rest] }: { rest: string[] }) 
     <>
       <DropZone className="fill" onFiles={(files) => mayDeploy && deploy(files)}>
         {project
-          ? <ProjectPage key={name} project={project} rest={rest} onUpdate={mayDeploy ? (source) => deploy(undefined, source) : undefined} />
+          ? (
+            <ProjectPage
+              key={name}
+              project={project}
+              rest={rest}
+              onUpdate={mayDeploy ? (source) => deploy(undefined, source) : undefined}
+            />
+          )
           : <List all={name ? [] : all} missing={name} onDeploy={mayDeploy ? deploy : undefined} />}
       </DropZone>
       <Suspense>{deploying && <DeployCompose {...deploying} onClose={() => setDeploying(undefined)} />}</Suspense>

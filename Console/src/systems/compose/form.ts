@@ -26,7 +26,14 @@ export async function storedForm(name: string, source: string): Promise<Form> {
   const route = path`/v1/compose/projects/${name}/sources/${source}`;
   const { files, variables, profiles } = await client.request<Schemas["ComposeSource"]>("GET", route);
   const empty = Object.fromEntries(variables.map((each) => [each, ""]));
-  return { ...blankForm(name), source, files, profiles: profiles.join(" "), variables: empty, storedVariables: variables };
+  return {
+    ...blankForm(name),
+    source,
+    files,
+    profiles: profiles.join(" "),
+    variables: empty,
+    storedVariables: variables,
+  };
 }
 
 const profilesOf = ({ profiles }: Form) => profiles.split(/[\s,]+/).filter(Boolean);

@@ -12,7 +12,8 @@ export type ProgressHandler = (text: string) => void;
 
 /** Asks the daemon to plan a Compose command, without running it. */
 export const planOf = (json: Request) => client.call("POST /v1/compose/plans", { json });
-export const hasErrors = ({ findings }: { findings: Finding[] }) => findings.some(({ severity }) => severity === "error");
+export const hasErrors = ({ findings }: { findings: Finding[] }) =>
+  findings.some(({ severity }) => severity === "error");
 
 /** Returns the file, line and field that a finding is about, as far as they are known. */
 export const locationOf = ({ file, line, field }: Finding) =>

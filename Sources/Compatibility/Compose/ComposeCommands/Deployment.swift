@@ -17,7 +17,9 @@ struct Deployment: Sendable {
   var named: [String] { request.services }
 
   /// - Parameter scales: Numbers of replicas, each of the form `SERVICE=COUNT`.
-  init(_ action: V1.ComposeRequest.Action, _ named: [String], scales: [String] = [], _ arguments: ParsedArguments) throws {
+  init(_ action: V1.ComposeRequest.Action, _ named: [String], scales: [String] = [], _ arguments: ParsedArguments)
+    throws
+  {
     try arguments.refuse("no-build", with: "build")
     try arguments.refuse("no-recreate", with: "force-recreate", "always-recreate-deps", "renew-anon-volumes")
     self.arguments = arguments
@@ -29,7 +31,9 @@ struct Deployment: Sendable {
         guard let count = UInt16(text.dropFirst(service.count + 1)) else {
           throw UsageError("the scale is \"\(text)\"; accepted: SERVICE=COUNT, such as web=3", path: arguments.path)
         }
-        guard project.service(service) != nil else { throw APIError(.invalid, "there is no service \(service) to scale") }
+        guard project.service(service) != nil else {
+          throw APIError(.invalid, "there is no service \(service) to scale")
+        }
         scale[service] = Int64(count)
       }
       return Project.override(scale: scale)

@@ -86,7 +86,8 @@ enum ExecCommands {
     if let host = members?.first, host != service {
       throw APIError(.invalid, "\(service) has the network of \(host); use up, then exec")
     }
-    guard let workload = try await preparation.prepareOneOff().workloads.first(where: { $0.services[0].name == service })
+    guard
+      let workload = try await preparation.prepareOneOff().workloads.first(where: { $0.services[0].name == service })
     else { return 1 }
     let volumes = RunVolumes(of: workload, in: application)
     let name = run.name(beside: workload.name)

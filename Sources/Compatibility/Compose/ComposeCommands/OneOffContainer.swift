@@ -79,5 +79,7 @@ struct OneOffContainer {
   }
 
   /// Returns the labels of the container's cell. They make it a member of the project, also for DNS.
-  func labels(in application: Application) -> V1.Labels { [Names.projectLabel: application.name, Names.runLabel: service] }
+  func labels(in application: Application) -> V1.Labels {
+    [Names.projectLabel: application.name, Names.runLabel: service]
+  }
 }

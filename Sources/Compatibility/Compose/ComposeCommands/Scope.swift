@@ -60,7 +60,8 @@ struct Scope {
     if let directory = own.lazy.compactMap({ file?.otherDirectory(of: $0.resource.untyped) }).first {
       let name = application.name
       throw APIError(
-        .failedPrecondition, "the project \(name) runs from \(Readable.whole(directory)); if you mean that one, add -p \(name)")
+        .failedPrecondition,
+        "the project \(name) runs from \(Readable.whole(directory)); if you mean that one, add -p \(name)")
     }
     return own
   }

@@ -40,7 +40,8 @@ enum UpCommand {
 
   static let command = Command(
     "up", "Create or update the services, and start them in dependency order",
-    discussion: "Without -d or --wait, it follows their logs until they exit, and Ctrl-C stops them. With those options, the daemon goes on deploying after Ctrl-C.",
+    discussion:
+      "Without -d or --wait, it follows their logs until they exit, and Ctrl-C stops them. With those options, the daemon goes on deploying after Ctrl-C.",
     options: startOptions + creationOptions + Foreground.options, operands: [ComposeCommands.services]
   ) { arguments in
     for option in Foreground.foregroundOnlyOptions { try arguments.refuse(option, with: "detach", "wait", "no-start") }

@@ -67,7 +67,8 @@ extension Translation {
   private mutating func checkDirectory(with api: some ProjectAPI) async throws {
     guard project.isNamedAfterDirectory else { return }
     let ownServices = Set(project.allServices.map(\.name))
-    let ownVolumes = Set(shared.filter { $0.resource.kind == V1.Volume.kind && !$0.isExternal }.map(\.resource.metadata.name))
+    let ownVolumes = Set(
+      shared.filter { $0.resource.kind == V1.Volume.kind && !$0.isExternal }.map(\.resource.metadata.name))
     for resource in try await api.list(V1.Pod.self) {
       guard let directory = project.otherDirectory(of: resource.untyped) else { continue }
       let pod = Pod(resource: resource, processes: [])

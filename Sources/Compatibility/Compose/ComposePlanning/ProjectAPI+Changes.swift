@@ -31,7 +31,9 @@ extension ProjectAPI {
   /// Starts, stops or restarts processes in place, so that their files and logs stay, and waits until that is done.
   ///
   /// - Parameter grace: The seconds until SIGKILL. It overrides the service's own grace period.
-  package func control(_ action: String, _ processes: [Fetched<V1.Process>], of pod: Pod, grace: Int64? = nil) async throws {
+  package func control(_ action: String, _ processes: [Fetched<V1.Process>], of pod: Pod, grace: Int64? = nil)
+    async throws
+  {
     if action == "restart", grace != nil {
       try await control("stop", processes.filter { !$0.isAtRest }, of: pod, grace: grace)
       return try await control("start", processes, of: pod)

@@ -76,11 +76,14 @@ package struct ProjectSource: Sendable, Equatable {
   /// Returns a request with this source.
   package func request(_ action: V1.ComposeRequest.Action) -> V1.ComposeRequest {
     let items = files.sorted { $0.key < $1.key }.map { path, bytes -> V1.ComposeRequest.File in
-      if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) { return .init(path: path, text: text) }
+      if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) {
+        return .init(path: path, text: text)
+      }
       return .init(path: path, base64: Base64.encode(bytes))
     }
     return V1.ComposeRequest(
-      action: action, name: name, files: items, variables: Members(sorting: variables), profiles: profiles, origin: origin)
+      action: action, name: name, files: items, variables: Members(sorting: variables), profiles: profiles,
+      origin: origin)
   }
 }
 

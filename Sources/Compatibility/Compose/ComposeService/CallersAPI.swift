@@ -28,7 +28,8 @@ struct CallersAPI: ProjectAPI {
     guard let method = Self.methods[method] else { preconditionFailure("Compose does not use the method \(method)") }
     let content = try await Self.content(of: open(method, path, body, accept: "application/json"))
     return try await Gateway.compute {
-      content.isEmpty ? .null : try JSON.parse(content, limits: JSONLimits(depthMax: 128, sizeMax: Self.responseBytesMax))
+      content.isEmpty
+        ? .null : try JSON.parse(content, limits: JSONLimits(depthMax: 128, sizeMax: Self.responseBytesMax))
     }
   }
 
@@ -67,7 +68,8 @@ struct CallersAPI: ProjectAPI {
   }
 
   func upload(_ body: HTTPRequestBody, to path: String, type: String) async throws {
-    let response = try await client.send(.put, path, headers: headers(type: type, accept: "application/json"), body: body)
+    let response = try await client.send(
+      .put, path, headers: headers(type: type, accept: "application/json"), body: body)
     if let error = try await Self.error(in: response) { throw error }
   }
 

@@ -60,7 +60,8 @@ public final class ComposeService: Service {
         try request.checkQuery([])
         try request.requireAccept("application/json")
         let access = SourceAccess(gateway: gateway, records: try started().runner.records)
-        let source = try await access.describe(context.parameter("source"), of: Self.name(context), by: context.caller())
+        let source = try await access.describe(
+          context.parameter("source"), of: Self.name(context), by: context.caller())
         return .json(source.json)
       },
     ]

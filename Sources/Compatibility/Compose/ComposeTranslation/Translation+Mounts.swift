@@ -191,7 +191,8 @@ extension Translation {
       if let path, bytes.count > Surroundings.valueBytesMax {
         guard project.isUpload else { return bind(path, target, isReadOnly: true) }
         findings.error(
-          declaration["file"]?.place, "has more than \(Surroundings.valueBytesMax) bytes; only aether compose up can mount it")
+          declaration["file"]?.place,
+          "has more than \(Surroundings.valueBytesMax) bytes; only aether compose up can mount it")
         return .none
       }
       values.append(resource(title, name, Self.spec(bytes), for: declaration["name"]?.text ?? "", of: declaration))

@@ -37,7 +37,7 @@ def open_gate(node, options=""):
 
 
 def variable(node, pod, name):
-    return node.result(f"aether exec {pod} -- printenv {name}").stdout.strip()
+    return node.result(f"aether exec {pod} -- sh -c 'echo ${name}'").stdout.strip()
 
 
 def add_user(node, name, role=""):
@@ -61,7 +61,7 @@ def follow(user, submission):
 def a_run_outlasts_its_client_and_the_daemon(node):
     start(node)
     compose(node, {"gate": GATE, "web": BEHIND_GATE})
-    client = node.spawn("exec aether compose up -d 2>/dev/null")
+    client = node.spawn("aether compose up -d 2>/dev/null")
     until(lambda: "shop-gate" in pods(node))
     client.kill()
     node.kill()
@@ -97,7 +97,7 @@ def a_kill_at_any_moment_leaves_nothing_half_done(node):
     for version in range(6):
         write(node.folder + "/token", str(version))
         node.sh("rm -f up.log; touch up.log")
-        client = node.spawn("exec aether compose up -d 2>up.log")
+        client = node.spawn("aether compose up -d 2>up.log")
         lines = choices.randint(1, 5)
         until(lambda lines=lines: read(node.folder + "/up.log").count("\n") >= lines)
         node.kill()
@@ -155,7 +155,10 @@ def a_wrong_file_changes_nothing(node):
     compose(node, {"web": SLEEPER})
     node.sh("aether compose up -d")
     before = node.get("project shop")
-    write(node.folder + "/compose.yaml", "name: shop\nservices:\n  web:\n    image: box\n    networks: [out]\nnetworks: {out: {external: true}}")
+    write(
+        node.folder + "/compose.yaml",
+        "name: shop\nservices:\n  web:\n    image: box\n    networks: [out]\nnetworks: {out: {external: true}}",
+    )
     node.refuses("aether compose up -d", "compose.yaml:6")
     same(node.get("project shop"), before)
 
@@ -165,7 +168,12 @@ def a_wrong_file_changes_nothing(node):
     until(lambda: status(node)["phase"] == "Failed")
     assert "compose.yaml:1: services.web.image" in status(node)["message"], status(node)
     same(pods(node)["shop-web"]["metadata"]["generation"], 1)
-    for field, value in [("scale", {"web": -1}), ("recreate", "soon"), ("origin", {"directory": "a"}), ("volumes", True)]:
+    for field, value in [
+        ("scale", {"web": -1}),
+        ("recreate", "soon"),
+        ("origin", {"directory": "a"}),
+        ("volumes", True),
+    ]:
         assert admin.call("POST", "/v1/compose/runs", request | {field: value}, 400)["error"]["field"].startswith(field)
 
 
@@ -177,7 +185,7 @@ def each_step_has_the_present_permissions_of_its_author(node):
     until(lambda: "shop-gate" in pods(node))
     node.kill()
     node.start(rate=FAST)
-    node.sh("aether user role ada")
+    node.sh("aether user role ada none")
     open_gate(node, "--owner ada")
     until(lambda: status(node, "--owner ada")["phase"] == "Failed")
     same(list(pods(node)), ["shop-gate"])
@@ -197,13 +205,13 @@ def each_step_has_the_present_permissions_of_its_author(node):
 def later_runs_come_first(node):
     start(node)
     compose(node, {"gate": GATE, "web": BEHIND_GATE | {"environment": {"VERSION": "$VERSION"}}})
-    first = node.spawn("VERSION=old aether compose up -d 2>/dev/null")
+    first = node.spawn("env VERSION=old aether compose up -d 2>/dev/null")
     until(lambda: "shop-gate" in pods(node))
     node.sh("VERSION=new aether compose up -d --no-deps web")
     open_gate(node)
     same((first.wait(), variable(node, "shop-web", "VERSION")), (0, "new"))
 
-    waiting = node.spawn("VERSION=old aether compose up -d --force-recreate 2>up.log")
+    waiting = node.spawn("env VERSION=old aether compose up -d --force-recreate 2>up.log")
     until(lambda: pods(node)["shop-gate"]["status"]["revision"] == 2)
     node.sh("aether compose down")
     assert waiting.wait() != 0 and "cancelled: down by root" in read(node.folder + "/up.log")

@@ -23,7 +23,9 @@ final class ProjectRecords: Sendable {
     self.vault = vault
   }
 
-  func find(_ key: ResourceKey) async throws -> Typed<V1.Project>? { try await gateway.store.find(V1.Project.self, key) }
+  func find(_ key: ResourceKey) async throws -> Typed<V1.Project>? {
+    try await gateway.store.find(V1.Project.self, key)
+  }
 
   /// Returns a stored source, and its entry in the project.
   func source(_ id: String, of key: ResourceKey) async throws -> (entry: StoredSource, source: ProjectSource) {
@@ -47,7 +49,8 @@ final class ProjectRecords: Sendable {
     let key = ProjectKind.key(of: loaded.name, owner: caller.user)
     return try await locks.with(key) {
       var project = try await findOrAdopt(loaded.name, owner: caller.user)
-      var entry = StoredSource(id: Self.newID(), files: loaded.files.map { source.origin == nil ? source.shown($0) : $0 })
+      var entry = StoredSource(
+        id: Self.newID(), files: loaded.files.map { source.origin == nil ? source.shown($0) : $0 })
       entry.services = loaded.allServices.map(\.name)
       let replaced = project.spec.sources.filter { isReplaced($0, by: entry, base: base, in: project, by: caller) }
       entry.id = replaced.first?.id ?? entry.id
@@ -91,7 +94,8 @@ final class ProjectRecords: Sendable {
       guard hasRemoved || project.spec.sources.isEmpty else { return try await write(project, by: nil) }
       let existing = Set(try await pods(of: name, owner: owner).flatMap(Self.services))
       project.spec.sources.removeAll { source in
-        !inUse.contains(source.id) && existing.isDisjoint(with: source.services) && !removed.isDisjoint(with: source.services)
+        !inUse.contains(source.id) && existing.isDisjoint(with: source.services)
+          && !removed.isDisjoint(with: source.services)
       }
       let isBusy = project.status.runs.contains { $0.state == .running }
       if existing.isEmpty, project.spec.sources.isEmpty, !isBusy {
@@ -126,7 +130,8 @@ final class ProjectRecords: Sendable {
     status.summarize(at: .now())
     let hasNewSpec = before?.spec != project.spec
     status.observedGeneration = (before?.metadata.generation ?? 0) + (hasNewSpec ? 1 : 0)
-    let writes: [Write] = (hasNewSpec ? [.apply(project.untyped)] : []) + [.updateStatus(project.key, status: status.json)]
+    let writes: [Write] =
+      (hasNewSpec ? [.apply(project.untyped)] : []) + [.updateStatus(project.key, status: status.json)]
     if let caller {
       try await gateway.commit(writes, by: caller)
     } else {
@@ -144,7 +149,8 @@ final class ProjectRecords: Sendable {
       $0.metadata.annotations[Metadata.projectFilesAnnotation] ?? ""
     }
     let sources = podsByFiles.sorted { $0.key < $1.key }.prefix(Self.sourcesMax).map { files, pods in
-      StoredSource(id: Self.newID(), files: files.split(separator: ",").map(String.init), services: pods.flatMap(Self.services))
+      StoredSource(
+        id: Self.newID(), files: files.split(separator: ",").map(String.init), services: pods.flatMap(Self.services))
     }
     let metadata = Metadata(name: key.name, owner: owner, labels: [Names.projectLabel: name])
     return Typed(metadata: metadata, spec: V1.Project.Spec(name: name, sources: sources))
@@ -156,7 +162,9 @@ final class ProjectRecords: Sendable {
   ) -> Bool {
     let hasSameFile = old.files.first?.hasPrefix("/") == true && old.files.first == new.files.first
     guard old.id == base || hasSameFile || Set(old.services).isSubset(of: new.services) else { return false }
-    return old.pods(in: project.spec.name).allSatisfy { gateway.allows(.apply, kind: V1.Pod.kind, name: $0, by: caller) }
+    return old.pods(in: project.spec.name).allSatisfy {
+      gateway.allows(.apply, kind: V1.Pod.kind, name: $0, by: caller)
+    }
   }
 
   private func pods(of name: String, owner: String) async throws -> [Resource] {

@@ -30,7 +30,8 @@ struct SourceVault: Sendable {
       let name = "\(folder(of: project).name)/\(digest.prefix(12))-\(names.count + 1)"
       let part = Array(content[start..<min(content.count, start + SecretSpec.bytesMax)])
       let metadata = Metadata(name: name, owner: project.owner, annotations: [Metadata.madeBy: maker(project)])
-      let secret = Resource(kind: V1.Secret.kind, metadata: metadata, spec: SecretSpec.declaring([(Self.valueName, part)]))
+      let secret = Resource(
+        kind: V1.Secret.kind, metadata: metadata, spec: SecretSpec.declaring([(Self.valueName, part)]))
       try await gateway.commit([.create(gateway.admitted(secret, previous: nil))], by: caller)
       names.append(name)
     }

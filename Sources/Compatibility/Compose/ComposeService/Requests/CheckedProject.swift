@@ -23,7 +23,9 @@ struct CheckedProject: Sendable {
 
   init(_ source: ProjectSource, _ options: V1.ComposeRequest, _ api: CallersAPI) async throws {
     self.api = api
-    let project = try await Gateway.compute { source.project(services: options.services, scale: options.scale.dictionary) }
+    let project = try await Gateway.compute {
+      source.project(services: options.services, scale: options.scale.dictionary)
+    }
     self.api.name = String(project.name.prefix(Labels.lengthMax))
     var surroundings = source.surroundings
     surroundings.hasIPv6 = Surroundings.hostHasIPv6

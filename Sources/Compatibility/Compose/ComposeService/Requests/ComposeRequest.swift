@@ -103,7 +103,8 @@ struct ComposeRequest: Sendable {
     var reader = try FieldReader(json, path: "origin")
     let directory = try reader.string("directory")
     guard directory.utf8.count <= textBytesMax, Paths.resolved(directory) == directory else {
-      throw .invalid("origin.directory", "is \"\(directory.prefix(80))\"", accepted: "an absolute path without . and ..")
+      throw .invalid(
+        "origin.directory", "is \"\(directory.prefix(80))\"", accepted: "an absolute path without . and ..")
     }
     for field in ["files", "envFiles", "privateFiles"] { _ = try list(field, in: &reader) }
     _ = try reader.optionalString("projectDirectory")
@@ -189,7 +190,9 @@ extension V1.ComposeRequest.Action {
 
   /// The fields of the type boolean that a request with this action may have.
   fileprivate var flags: [V1.ComposeRequest.Field] {
-    let deploying: [V1.ComposeRequest.Field] = [.noDependencies, .removeOrphans, .moved, .pull, .recreateDependencies, .renewVolumes]
+    let deploying: [V1.ComposeRequest.Field] = [
+      .noDependencies, .removeOrphans, .moved, .pull, .recreateDependencies, .renewVolumes,
+    ]
     return switch self {
     case .up: deploying + [.onlyDependencies, .wait]
     case .create: deploying

@@ -46,9 +46,11 @@ struct RunRoutes: Sendable {
     let named = request.options.services
     let isLimitedToNamed = request.options.noDependencies == true && !named.isEmpty
     let services = isLimitedToNamed ? named : project.services.map(\.name)
-    let record = V1.ProjectRun(V1.ProjectPlan(request: request.options, services: services, roles: []), by: caller, gateway)
+    let record = V1.ProjectRun(
+      V1.ProjectPlan(request: request.options, services: services, roles: []), by: caller, gateway)
     try await shieldedFromCancellation {
-      let stored = try await runner.records.store(source, of: project, base: request.options.source, with: record, by: caller)
+      let stored = try await runner.records.store(
+        source, of: project, base: request.options.source, with: record, by: caller)
       runner.start(Run(stored, of: project.name, owner: caller.user), checked: checked)
     }
     submission.run = record.id
@@ -68,12 +70,15 @@ struct RunRoutes: Sendable {
     let starts = options.action == .start || options.action == .restart
     let known = Set(all.flatMap(\.services) + (starts ? [] : declared + options.fileServices))
     // This call throws an error that lists the existing services.
-    if !known.isSuperset(of: options.services) { _ = try await api.pods(of: options.services.filter { !known.contains($0) }) }
+    if !known.isSuperset(of: options.services) {
+      _ = try await api.pods(of: options.services.filter { !known.contains($0) })
+    }
     let upcoming = starts ? [] : declared.filter { options.selects(anyOf: [$0]) }
     if options.action == .down {
       let pods = all.filter(options.selects)
       for pod in pods { try gateway.authorize(.delete, kind: V1.Pod.kind, name: pod.name, by: caller) }
-      return try await DownRun.plan(options, services: Set(pods.flatMap(\.services) + upcoming).sorted(), pods: pods, api)
+      return try await DownRun.plan(
+        options, services: Set(pods.flatMap(\.services) + upcoming).sorted(), pods: pods, api)
     }
     let targets = ControlRun(options, api).targets(among: all)
     guard !starts || !targets.isEmpty else {
@@ -100,7 +105,9 @@ struct RunRoutes: Sendable {
         try await run.log.wait { $0.isOver || $0.events.count > sent.events.count || $0.activity != sent.activity }
         let log = run.log.value
         var events = Array(log.events.dropFirst(sent.events.count))
-        if let activity = log.activity, activity != sent.activity { events.append(V1.ComposeRunEvent(activity: activity)) }
+        if let activity = log.activity, activity != sent.activity {
+          events.append(V1.ComposeRunEvent(activity: activity))
+        }
         if let end = log.end { events.append(end) }
         try await writer.write(events.flatMap { $0.json.bytes() + [UInt8(ascii: "\n")] })
         sent = log
@@ -124,7 +131,8 @@ struct RunRoutes: Sendable {
   /// Returns a run, also one that an earlier daemon has ended.
   ///
   /// - Parameter authorizeOthers: Throws unless a caller other than the run's author is allowed.
-  private func find(_ id: String, of key: ResourceKey, by caller: Caller, authorizeOthers: () throws -> Void) async throws
+  private func find(_ id: String, of key: ResourceKey, by caller: Caller, authorizeOthers: () throws -> Void)
+    async throws
     -> Run
   {
     var run = runner.find(id, of: key)

@@ -44,7 +44,8 @@ struct SourceAccess: Sendable {
       try gateway.authorize(.exec, kind: V1.Pod.kind, name: name, by: caller)
       guard try await gateway.store.find(V1.Pod.key(owner: caller.user, name: name))?.metadata.approval == nil else {
         throw APIError(
-          .failedPrecondition, "the stored files are not handed out, since pod \(name) needs approval; send all of them")
+          .failedPrecondition, "the stored files are not handed out, since pod \(name) needs approval; send all of them"
+        )
       }
     }
     return found

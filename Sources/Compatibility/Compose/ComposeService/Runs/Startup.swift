@@ -118,4 +118,3 @@ struct Startup: Sendable {
     return true
   }
 }
-

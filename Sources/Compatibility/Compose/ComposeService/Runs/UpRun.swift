@@ -27,7 +27,8 @@ struct UpRun: Sendable {
       try await api.treatOrphans(of: translation, removes: options.removeOrphans == true)
     }
     if options.renewVolumes == true, isFirstPass {
-      try await VolumeRenewal(api: api).renew(workloads.filter(isNamed), services: options.services, grace: options.graceSeconds)
+      try await VolumeRenewal(api: api).renew(
+        workloads.filter(isNamed), services: options.services, grace: options.graceSeconds)
     }
     try await api.createShared(project.dryRun.declared)
     let pods = Dictionary(try await api.pods().map { ($0.name, $0) }) { $1 }
@@ -96,12 +97,15 @@ struct UpRun: Sendable {
     for workload in workloads where options.recreate != .never {
       let pod = pods[workload.name]
       let isForced =
-        isNamed(workload) ? options.recreate == .always || options.renewVolumes == true : options.recreateDependencies == true
-      let change = PodChange(pod, results: dryRun.workloads[workload.name] ?? [], recreates: isForced && isFirstPass, restarts: false)
+        isNamed(workload)
+        ? options.recreate == .always || options.renewVolumes == true : options.recreateDependencies == true
+      let change = PodChange(
+        pod, results: dryRun.workloads[workload.name] ?? [], recreates: isForced && isFirstPass, restarts: false)
       if change.isChange { changed.insert(workload.name) }
       if case .replaced(let pod) = change { outdated[pod.name] = pod.revisionMark }
     }
-    let hasOneTimeOptions = options.recreate == .always || options.renewVolumes == true || options.recreateDependencies == true
+    let hasOneTimeOptions =
+      options.recreate == .always || options.renewVolumes == true || options.recreateDependencies == true
     let restartsDependents = workloads.contains { $0.dependencies.contains(where: \.restarts) }
     guard outdated != known || (isFirstPass && (hasOneTimeOptions || restartsDependents)) else { return outdated }
     var record = run.record

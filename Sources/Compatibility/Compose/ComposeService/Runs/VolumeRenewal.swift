@@ -47,7 +47,9 @@ struct VolumeRenewal: Sendable {
       try await api.poll(.now + .seconds(300)) {
         let copy = try await api.get(V1.Volume.kind, name)
         let state = "volume \(name): \(copy?.message ?? "it has been deleted")"
-        guard let copy, !["Failed", "Terminating"].contains(copy.phase) else { throw APIError(.failedPrecondition, state) }
+        guard let copy, !["Failed", "Terminating"].contains(copy.phase) else {
+          throw APIError(.failedPrecondition, state)
+        }
         return (["Ready", "Degraded"].contains(copy.phase), state)
       }
       try await copyFiles(from: volume.name, to: name)
@@ -63,7 +65,8 @@ struct VolumeRenewal: Sendable {
 
   private func copyFiles(from source: String, to target: String) async throws {
     let slot = Monitor(Slot.empty)
-    let archive = try await api.open(.get, CallersAPI.path(V1.Volume.kind, source) + "/files", accept: "application/x-tar")
+    let archive = try await api.open(
+      .get, CallersAPI.path(V1.Volume.kind, source) + "/files", accept: "application/x-tar")
     async let downloading: Void = Self.download(archive, into: slot)
     // The upload's reader must not wait for a download that has been cancelled.
     defer { slot.update { $0 = .failed } }

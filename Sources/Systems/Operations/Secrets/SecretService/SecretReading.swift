@@ -7,7 +7,8 @@ import Store
 extension SecretService: SecretSource {
   public func secret(_ name: String, owner: String) async throws(APIError) -> [String: Secret] {
     guard !name.hasPrefix(SecretSpec.reservedPrefix) else {
-      throw APIError(.failedPrecondition, "secret \"\(name)\" holds the files of a project, and only the daemon reads it")
+      throw APIError(
+        .failedPrecondition, "secret \"\(name)\" holds the files of a project, and only the daemon reads it")
     }
     let resource: Resource
     do { resource = try await store.get(ResourceKey(owner: owner, kind: V1.Secret.kind, name: name)) } catch {

@@ -212,7 +212,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     missingValueSince = nil
     if let end = end(of: replicas, wanted) { return end }
     // The failure of a later revision's preparation is the more useful message.
-    if let overdue, revisions.latest?.preparation == nil { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
+    if let overdue, revisions.latest?.preparation == nil {
+      return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false)
+    }
     return progress(replicas, wanted, spec, view, &plan)
   }
 
