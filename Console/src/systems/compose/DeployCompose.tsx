@@ -130,7 +130,8 @@ function Editor(
     } catch (failure) {
       if (!isOpen.current) return report(failure);
       if (!(failure instanceof FindingsError)) return setError(failure);
-      setPlan((last) => last && { ...last, findings: failure.findings });
+      const { findings } = failure;
+      setPlan((last) => last && { ...last, findings });
       setReviewing(false);
     } finally {
       showProgress(undefined);

@@ -97,7 +97,7 @@ export function stateOf({ services, resource }: Project): { summary: string; ton
 
 /** Returns the entries of a project whose files the daemon has. */
 export const storedSources = ({ resource }: Project) =>
-  (resource ? specOf<Specs["projects"]>(resource).sources ?? [] : []).filter(({ digest }) => digest);
+  (resource ? specOf<Specs["Project"]>(resource).sources ?? [] : []).filter(({ digest }) => digest);
 
 /** A badge with the summary of the project's state. */
 export function State({ project }: { project: Project }) {
