@@ -88,8 +88,119 @@ paths:
         "200":
           description: "Its progress"
           content: {application/json: {schema: {$ref: "#/components/schemas/ComposeProgress"}}}
+  /v1/compose/projects/{project}/image-updates:
+    put:
+      operationId: scheduleComposeImageUpdates
+      tags: [compose]
+      summary: "Deploy newer images of a project on a schedule"
+      description: "The updates run with the caller's permissions, and end when those are revoked."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, description: "The project's spec.imageUpdates, without author"}}}
+      responses:
+        "200":
+          description: "The project"
+          content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    delete:
+      operationId: unscheduleComposeImageUpdates
+      tags: [compose]
+      summary: "Stop deploying newer images of a project"
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: "The project"
+          content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}
+  /v1/compose/projects/{project}/git:
+    put:
+      operationId: followComposeRepository
+      tags: [compose]
+      summary: "Deploy a project from a Git repository, now and after each push"
+      description: "It creates the project if necessary. The deployments run with the caller's permissions, and status.git tells their results."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, description: "The project's spec.git, without author"}}}
+      responses:
+        "200":
+          description: "The project"
+          content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+    delete:
+      operationId: unfollowComposeRepository
+      tags: [compose]
+      summary: "Stop following a Git repository. The services keep running."
+      parameters:
+        - {name: project, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: "The project"
+          content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}
+  /v1/compose/hooks/{owner}/{project}:
+    post:
+      operationId: notifyComposePush
+      tags: [compose]
+      summary: "The webhook that makes a project fetch its repository"
+      description: >-
+        The request needs the token of spec.git.webhookSecret: as the key of the HMAC-SHA256 of its body in X-Hub-Signature-256 or
+        X-Gitea-Signature, or as X-Gitlab-Token. The body may have up to 5 MiB, and is not read otherwise.
+      security: []
+      parameters:
+        - {name: owner, in: path, required: true, schema: {type: string}}
+        - {name: project, in: path, required: true, schema: {type: string}}
+      responses:
+        "202":
+          description: "The repository will be fetched"
+          content: {application/json: {schema: {type: object}}}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
 components:
   schemas:
+    ProjectImageStatus:
+      type: object
+      description: "The result of the last check for newer images"
+      properties:
+        checkedAt: {type: string, format: date-time}
+        updatedAt: {type: string, format: date-time, description: "When a newer image was last deployed"}
+        message: {type: string, description: "What was updated, and what was left as it is"}
+        failure: {type: string}
+        attempts:
+          type: array
+          description: "The last image that was tried for each service. It is not tried again."
+          items: {$ref: "#/components/schemas/ProjectImageAttempt"}
+    ProjectImageAttempt:
+      type: object
+      required: [service, digest]
+      properties:
+        service: {type: string}
+        digest: {type: string}
+        failure: {type: string}
+    ProjectGitStatus:
+      type: object
+      description: "The result of the last fetch of the repository"
+      properties:
+        checkedAt: {type: string, format: date-time}
+        commit: {type: string, description: "The last commit that was deployed"}
+        updatedAt: {type: string, format: date-time, description: "When it was deployed"}
+        isCurrent: {type: boolean, description: "Whether it was deployed with the present spec.git"}
+        message: {type: string, description: "Why a newer commit is waiting"}
+        failure: {type: string}
+        rejectedCommit: {type: string, description: "A commit that has failed. It is not tried again."}
+        rejection: {type: string, description: "Why it has failed"}
+    ProjectUpdate:
+      type: object
+      required: [run]
+      description: "An automatic deployment in progress"
+      properties:
+        run: {type: string}
+        commit: {type: string}
+        images: {type: array, items: {$ref: "#/components/schemas/ProjectImageAttempt"}}
+        previousTags: {type: object, additionalProperties: {type: string}, description: "The digests that tags get back if it fails"}
     ComposeRequest:
       type: object
       additionalProperties: false
@@ -214,6 +325,9 @@ components:
         - type: object
           properties:
             runs: {type: array, items: {$ref: "#/components/schemas/ProjectRun"}, description: "The runs in progress and the latest others, oldest first"}
+            imageUpdates: {$ref: "#/components/schemas/ProjectImageStatus"}
+            git: {$ref: "#/components/schemas/ProjectGitStatus"}
+            update: {$ref: "#/components/schemas/ProjectUpdate"}
             outdatedPods: {type: object, additionalProperties: {type: string}, description: "Pods that must be replaced while they are at this UID/REVISION"}
     ComposePlan:
       type: object

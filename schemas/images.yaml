@@ -132,6 +132,19 @@ paths:
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/x-ndjson: {schema: {type: string}}}
         "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/image-updates:
+    get:
+      operationId: listImageUpdates
+      tags: [images]
+      summary: "Compare the images that workloads run with what their tags name in the registry"
+      description: "It covers the pods, deployments and cells that the caller may read. It uses the owner's Secret for each registry, and pulls nothing."
+      parameters:
+        - {name: selector, in: query, schema: {type: string}, description: "Only the workloads with these labels, such as `compose/project=shop`"}
+      responses:
+        "200":
+          description: "One item for each tag and running image"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ImageUpdateList"}}}
   /v1/image-prunes:
     post:
       operationId: pruneImages
@@ -209,6 +222,21 @@ components:
       properties:
         name: {type: string}
         digest: {type: string, description: "Digest of the manifest in the registry"}
+    ImageUpdateList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/ImageUpdate"}}
+    ImageUpdate:
+      type: object
+      required: [name, state, running, workloads]
+      properties:
+        name: {type: string, description: "The tag, as the workloads write it"}
+        state: {type: string, enum: [current, outdated, local, unknown], description: "local: the image was built or imported, so no registry is asked. unknown: the registry has not told."}
+        running: {type: string, description: "The digest of the image that the workloads run"}
+        latest: {type: string, description: "The digest that a pull of the tag would give, which is that for the node's platform"}
+        message: {type: string, description: "Why the state is unknown"}
+        workloads: {type: array, items: {$ref: "#/components/schemas/Reference"}}
     ImagePrune:
       type: object
       required: [images, layers, bytes]

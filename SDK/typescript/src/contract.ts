@@ -1593,6 +1593,35 @@ export type Process = Resource<ProcessSpec, Schemas["ProcessResourceStatus"]>;
 /** A Compose project with the files that it was deployed from. The daemon writes it for aether compose and the console. */
 export type ProjectSpec = {
   /** The name in Compose, which its resources have as the label compose/project. */ name: string;
+  /** Deploys newer images on a schedule. Set it with aether compose auto-update. */ imageUpdates?: {
+    /** When to check, in the format of a job's schedule. */ schedule: string;
+    /** Time zone of the schedule, such as Europe/Berlin. */ timeZone?: string;
+    /** The user with whose permissions the updates run. */ author?: {
+      /** The name of the user. */ name: string;
+      /** When the user set the updates up. */ since: string;
+      /** The user's roles at that time. */ roles?: Array<string>;
+      /** The identity in the user's certificate. */ spiffeID?: string;
+      /** Identifies the period in which the user has these permissions. */ tenure?: string;
+    };
+  };
+  /** Deploys the project from a Git repository. Set it with aether compose follow. */ git?: {
+    /** The HTTPS or HTTP URL of the repository. */ url: string;
+    /** The branch. Without it, the repository's default branch is used. */ branch?: string;
+    /** The Compose files, relative to the top of the repository. Without them, compose.yaml is used. */ files?: Array<string>;
+    /** The active profiles. */ profiles?: Array<string>;
+    /** Time between fetches. With 0, only the webhook starts one. */ interval?: string | number;
+    /** A secret with the login for the repository: token, or username and password. */ secret?: string;
+    /** A secret whose values are variables for the Compose files. */ variablesSecret?: string;
+    /** A secret whose token authenticates the webhook. Without it, there is no webhook. */ webhookSecret?: string;
+    /** The user with whose permissions the updates run. */ author?: {
+      /** The name of the user. */ name: string;
+      /** When the user set the updates up. */ since: string;
+      /** The user's roles at that time. */ roles?: Array<string>;
+      /** The identity in the user's certificate. */ spiffeID?: string;
+      /** Identifies the period in which the user has these permissions. */ tenure?: string;
+    };
+  };
+  /** Pauses imageUpdates and git. It is the only field that you can edit. */ suspend?: boolean;
   /** One entry for each set of Compose files that has been deployed under this name. */ sources?: Array<{
     /** Identifies the entry in requests. */ id: string;
     /** The Compose files. Their paths are absolute if they came from a directory. */ files?: Array<string>;
@@ -2000,6 +2029,10 @@ export interface Schemas {
   ClusterSpread: { items: Array<{ owner: string; name: string; node: string; leaving: boolean }> };
   NodeAmounts: { cpu: number; memory: number; workloads: number };
   NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; memoryPressure?: string; overlay?: { range?: string; publicKey?: string; port?: number; peers?: Array<string>; message?: string }; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
+  ProjectImageStatus: { checkedAt?: string; updatedAt?: string; message?: string; failure?: string; attempts?: Array<Schemas["ProjectImageAttempt"]> };
+  ProjectImageAttempt: { service: string; digest: string; failure?: string };
+  ProjectGitStatus: { checkedAt?: string; commit?: string; updatedAt?: string; isCurrent?: boolean; message?: string; failure?: string; rejectedCommit?: string; rejection?: string };
+  ProjectUpdate: { run: string; commit?: string; images?: Array<Schemas["ProjectImageAttempt"]>; previousTags?: Record<string, string> };
   ComposeRequest: { action: "up" | "create" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string; stored?: boolean }>; variables?: Record<string, string>; profiles?: Array<string>; origin?: Schemas["ComposeOrigin"]; source?: string; services?: Array<string>; noDependencies?: boolean; onlyDependencies?: boolean; removeOrphans?: boolean; moved?: boolean; pull?: boolean; recreate?: "changed" | "always" | "never"; recreateDependencies?: boolean; renewVolumes?: boolean; scale?: Record<string, number>; wait?: boolean; timeoutSeconds?: number; graceSeconds?: number; fileServices?: Array<string>; fileVolumes?: Array<string>; volumes?: boolean };
   ComposeOrigin: { directory: string; files?: Array<string>; envFiles?: Array<string>; projectDirectory?: string; entries?: Record<string, string>; privateFiles?: Array<string> };
   ComposeSubmission: { name: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; run?: string };
@@ -2008,7 +2041,7 @@ export interface Schemas {
   ComposeSource: { files: Array<{ path: string; text?: string; stored?: boolean }>; variables: Array<string>; profiles: Array<string>; directory?: string };
   ProjectRun: { id: string; action: string; author: string; startedAt: string; state: "running" | "succeeded" | "failed" | "cancelled"; failure?: Schemas["ComposeFailure"]; plan?: Schemas["ProjectPlan"] };
   ProjectPlan: { request: Schemas["ComposeRequest"]; source?: string; services: Array<string>; roles: Array<string>; isListed?: boolean; spiffeID?: string; tenure?: string; changedPods?: Array<string>; resources?: Array<Schemas["Reference"]> };
-  ProjectResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; runs?: Array<Schemas["ProjectRun"]>; outdatedPods?: Record<string, string> };
+  ProjectResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; runs?: Array<Schemas["ProjectRun"]>; imageUpdates?: Schemas["ProjectImageStatus"]; git?: Schemas["ProjectGitStatus"]; update?: Schemas["ProjectUpdate"]; outdatedPods?: Record<string, string> };
   ComposePlan: { name: string; set: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; orphans: Array<string>; pulls: Array<string>; results: Array<Record<string, unknown>>; steps: Array<Schemas["ComposeStep"]> };
   ComposeFinding: { severity: "error" | "warning"; message: string; file?: string; line?: number; field?: string };
   ComposeStep: { action: "apply" | "delete" | "start" | "stop" | "restart" | "wait"; resources?: Array<Manifest>; targets?: Array<Schemas["Reference"]>; seconds?: number; service?: string; condition?: string; dependent?: string; optional?: boolean };
@@ -2040,6 +2073,8 @@ export interface Schemas {
   ImageHistory: { items: Array<Schemas["ImageStep"]> };
   ImageStep: { createdAt?: string; createdBy: string; comment: string; size: number };
   PushedImage: { name: string; digest: string };
+  ImageUpdateList: { items: Array<Schemas["ImageUpdate"]> };
+  ImageUpdate: { name: string; state: "current" | "outdated" | "local" | "unknown"; running: string; latest?: string; message?: string; workloads: Array<Schemas["Reference"]> };
   ImagePrune: { images: number; layers: number; bytes: number; keptByTrash?: number };
   PullProgress: { layers: number; layersDone: number; bytes: number; bytesTotal?: number };
   JobRun: { number: number; process: string; trigger: "apply" | "schedule" | "manual"; attempt: number; first: number; firstAt: string; dueAt: string; createdAt: string; phase: "Running" | "Completed" | "Failed"; startedAt?: string; finishedAt?: string; exitCode?: number; reason?: string; message?: string; retryAt?: string };
@@ -2222,6 +2257,11 @@ export interface Operations {
   "DELETE /v1/compose/projects/{project}/runs/{run}": { params: { project: string; run: string }; answer: Schemas["ComposeRunEvent"] };
   "GET /v1/compose/projects/{project}/sources/{source}": { params: { project: string; source: string }; answer: Schemas["ComposeSource"] };
   "GET /v1/compose/projects/{project}/services/{service}": { params: { project: string; service: string }; query?: { condition?: "service_started" | "service_healthy" | "service_completed_successfully"; stage?: string; waited?: number }; answer: Schemas["ComposeProgress"] };
+  "PUT /v1/compose/projects/{project}/image-updates": { params: { project: string }; json: Record<string, unknown>; answer: Resource };
+  "DELETE /v1/compose/projects/{project}/image-updates": { params: { project: string }; answer: Resource };
+  "PUT /v1/compose/projects/{project}/git": { params: { project: string }; json: Record<string, unknown>; answer: Resource };
+  "DELETE /v1/compose/projects/{project}/git": { params: { project: string }; answer: Resource };
+  "POST /v1/compose/hooks/{owner}/{project}": { params: { owner: string; project: string }; answer: Record<string, unknown> };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };
@@ -2253,6 +2293,7 @@ export interface Operations {
   "POST /v1/images/{name}/tags": { params: { name: string }; json: { name: string }; answer: Schemas["Image"] };
   "GET /v1/images/{name}/configuration": { params: { name: string }; answer: Record<string, unknown> };
   "GET /v1/images/{name}/history": { params: { name: string }; answer: Schemas["ImageHistory"] };
+  "GET /v1/image-updates": { query?: { selector?: string }; answer: Schemas["ImageUpdateList"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
   "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" | "start" | "stop" | "restart" }; answer: Resource };
   "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };

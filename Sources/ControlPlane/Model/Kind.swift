@@ -100,6 +100,8 @@ public struct KindDefinition: Sendable {
   public var servesWorkloads = false
   /// Whether resources of the kind only hold data or settings, and do nothing by themselves.
   public var isPassive = false
+  /// Returns whether a resource of a passive kind has settings that make it act by itself all the same.
+  public var isActive: (@Sendable (_ resource: Resource) -> Bool)?
   /// The flag in `spec` that stops a resource without losing data, if the schema has it. It may be an alias.
   public var stopFlag = "stopped"
   /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.

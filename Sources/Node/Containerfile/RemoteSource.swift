@@ -5,11 +5,17 @@ import JSON
 public struct RemoteSource: Sendable, Equatable {
   public struct Repository: Sendable, Equatable {
     /// A branch, tag, commit or other reference.
-    public var ref = "HEAD"
+    public var ref: String
     /// The folder of the repository to add. If it is empty, the whole repository is added.
-    public var folder = ""
+    public var folder: String
     public var keepsGitFolder = false
-    public var hasSubmodules = true
+    public var hasSubmodules: Bool
+
+    public init(ref: String = "HEAD", folder: String = "", hasSubmodules: Bool = true) {
+      self.ref = ref
+      self.folder = folder
+      self.hasSubmodules = hasSubmodules
+    }
   }
 
   private static let commitDigits = 40

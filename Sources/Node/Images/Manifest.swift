@@ -42,7 +42,7 @@ struct Descriptor: Sendable, Equatable {
   }
 
   /// An index in an index, whose platforms are known only once it is read.
-  fileprivate var isNestedIndex: Bool { platform == nil && Manifest.indexTypes.contains(mediaType) }
+  var isNestedIndex: Bool { platform == nil && Manifest.indexTypes.contains(mediaType) }
 }
 
 /// An image of one platform, or a list of such images

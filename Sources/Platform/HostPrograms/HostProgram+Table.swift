@@ -31,7 +31,7 @@ extension HostProgram {
       reason: "older versions cannot open the compressed repositories that newer ones create"),
     HostProgram(
       name: "git", folders: ["/usr/local/sbin", localFolder] + systemFolders, package: "git",
-      purpose: "builds from repositories", minimum: ProgramVersion(2, 31),
+      purpose: "builds and projects from repositories", minimum: ProgramVersion(2, 31),
       reason: "older versions ignore settings in the environment, including the proxy"),
     HostProgram(
       name: "setpriv", package: "util-linux", purpose: "backups and agents in cells", minimum: ProgramVersion(2, 33),

@@ -29,6 +29,7 @@ import {
   toast,
   useCommand,
 } from "@/ui";
+import { AutomaticUpdates } from "./AutomaticUpdates";
 import { canStart, canStop, type Project, type Service, State, storedSources, textCell } from "./project";
 import { routeOfRun, runComposeCommand } from "./runs";
 
@@ -191,7 +192,8 @@ function RunNotice({ name, resource }: { name: string; resource: Resource }) {
 }
 
 /** The Status tab, which lists the project's services and its other resources. */
-function Status({ project: { name, services, others }, columns }: { project: Project; columns: Column<Service>[] }) {
+function Status({ project, columns }: { project: Project; columns: Column<Service>[] }) {
+  const { name, services, others, resource } = project;
   useCommand(["compose", "-p", name, "ps"]);
   const empty = <Empty title="No services">Its volumes stay until they are deleted.</Empty>;
   return (
@@ -206,6 +208,7 @@ function Status({ project: { name, services, others }, columns }: { project: Pro
           empty={empty}
         />
       </Section>
+      {resource && <AutomaticUpdates resource={resource} />}
       {others.length > 0 && (
         <Section title="Other resources">
           <ResourceTable label="Other resources" columns={otherColumns} rows={others} rowsMax={12} />

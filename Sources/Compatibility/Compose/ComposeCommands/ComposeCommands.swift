@@ -37,6 +37,7 @@ public enum ComposeCommands {
     ServiceCommands.wait, UpCommand.create, UpCommand.scale, RemoveCommand.command, ProjectWatch.command,
     ServiceCopy.command, Inspection.port, ProcessTable.command, Inspection.images, Inspection.projects,
     FileCommands.pull, FileCommands.build, FileCommands.config, FileCommands.convert, Inspection.version,
+    UpdateCommands.autoUpdate, UpdateCommands.follow,
   ]
 
   static let services = Operand("SERVICE", "services to act on [default: all]", .any)

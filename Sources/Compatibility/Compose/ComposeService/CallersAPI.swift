@@ -20,6 +20,8 @@ struct CallersAPI: ProjectAPI {
   let client: InProcessClient
   /// The run that makes the calls, or `nil` if a request does.
   var run: Run?
+  /// The owner for whom an automatic update makes the calls.
+  var owner: String?
 
   func report(_ message: String) { run?.report(V1.ComposeRunEvent(message: message)) }
   func warn(_ message: String) { run?.report(V1.ComposeRunEvent(warning: message)) }
@@ -73,9 +75,17 @@ struct CallersAPI: ProjectAPI {
     if let error = try await Self.error(in: response) { throw error }
   }
 
+  /// Posts binary content to a route that answers with lines of JSON.
+  func stream(_ body: HTTPRequestBody, to path: String) async throws -> HTTPResponse {
+    let headers = headers(type: "application/octet-stream", accept: "application/x-ndjson")
+    let response = try await client.send(.post, path, headers: headers, body: body)
+    if let error = try await Self.error(in: response) { throw error }
+    return response
+  }
+
   private func headers(type: String, accept: String) -> HTTPHeaders {
     var headers: HTTPHeaders = ["content-type": type, "accept": accept]
-    if let run { headers.add("aether-owner", PercentCoding.encode(run.owner)) }
+    if let owner = run?.owner ?? owner { headers.add("aether-owner", PercentCoding.encode(owner)) }
     return headers
   }
 

@@ -1,3 +1,4 @@
+import BuildService
 import ComposePlanning
 import ComposeSchema
 import ComposeTranslation
@@ -21,20 +22,29 @@ public final class ComposeService: Service {
     /// The router for calls to the daemon's own API.
     let router: Router
     let runner: ProjectRunner
+    let updater: ProjectUpdater
   }
 
   public static let kinds = [ControlledKind.stored(ProjectKind.definition)]
   public static var contract: [UInt8] { PackageResources.compose_yaml }
 
   private let keys: SecretKeys
+  private let secrets: any SecretSource
+  private let builds: BuildService
+  private let isRehearsal: Bool
   private let serving = Mutex<Serving?>(nil)
 
   public init(_ settings: NoSettings, _ context: ServiceContext) throws {
-    guard let secrets = context.service((any SecretKeeper).self) else {
-      throw APIError(.internal, "Compose projects need the service of secrets")
-    }
-    keys = secrets.keys
+    guard let keeper = context.service((any SecretKeeper).self), let secrets = context.service((any SecretSource).self),
+      let builds = context.service(BuildService.self)
+    else { throw APIError(.internal, "Compose projects need the services of secrets and builds") }
+    keys = keeper.keys
+    self.secrets = secrets
+    self.builds = builds
+    isRehearsal = context.isRehearsal
   }
+
+  public var adapter: HTTPMiddleware? { UpdateRoutes.admit }
 
   public func routes(_ gateway: Gateway) -> [Route] {
     let runPath = "/v1/compose/projects/{project}/runs/{run}"
@@ -64,7 +74,7 @@ public final class ComposeService: Service {
           context.parameter("source"), of: Self.name(context), by: context.caller())
         return .json(source.json)
       },
-    ]
+    ] + UpdateRoutes(gateway: gateway) { [self] in try updater(gateway) }.all
   }
 
   /// Makes deleting a project the same as `down`.
@@ -92,8 +102,13 @@ public final class ComposeService: Service {
     let router = gateway.router()
     let records = ProjectRecords(gateway, SourceVault(gateway: gateway, keys: keys))
     let runner = ProjectRunner(records, gateway, router, loop: group.next())
-    serving.withLock { $0 = Serving(router: router, runner: runner) }
-    let resuming = Task { if await gateway.membership.leadership() { await runner.resume() } }
+    let updater = ProjectUpdater(runner, gateway, router, secrets: secrets, builds: builds, loop: group.next())
+    serving.withLock { $0 = Serving(router: router, runner: runner, updater: updater) }
+    let resuming = Task { [isRehearsal] in
+      guard await gateway.membership.leadership() else { return }
+      await runner.resume()
+      if !isRehearsal { await updater.run() }
+    }
     return { [self] in
       resuming.cancel()
       await resuming.value
@@ -118,6 +133,13 @@ public final class ComposeService: Service {
     let runner = try started().runner
     try await runner.hasResumed.wait()
     return RunRoutes(gateway: gateway, runner: runner)
+  }
+
+  private func updater(_ gateway: Gateway) throws(APIError) -> ProjectUpdater {
+    guard gateway.membership.isLeader else {
+      throw APIError(.unavailable, "only the leader of the cluster updates projects; send this to a control plane")
+    }
+    return try started().updater
   }
 
   /// Returns a client of the daemon's API that uses the credentials of `request`.

@@ -88,8 +88,8 @@ extension Translation {
         findings.error(
           item.place,
           "Aether has no Docker socket or Engine API; remove this mount. In place of Traefik's labels, write a Route or a "
-            + "static configuration; of Portainer or Dozzle, use the console; of Watchtower, run aether compose pull "
-            + "and up; scripts can use Aether's own API")
+            + "static configuration; of Portainer or Dozzle, use the console; of Watchtower, run aether compose "
+            + "auto-update; scripts can use Aether's own API")
       } else if project.isUpload || surroundings.entry(source) == .unknown {
         checkUpload(mounts: source, at: item.place)
       } else if surroundings.entry(source) == .missing {

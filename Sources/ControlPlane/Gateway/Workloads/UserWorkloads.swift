@@ -86,11 +86,12 @@ struct UserWorkloads: Sendable {
     declared(among: try await activeResources(of: owner))
   }
 
-  /// Returns an owner's resources of all kinds that are not passive, without those that other resources have made.
+  /// Returns an owner's resources that act by themselves, without those that other resources have made.
   private func activeResources(of owner: String) async throws -> [Resource] {
     var resources: [Resource] = []
-    for kind in kinds.kinds where !kind.isPassive && kind.fixedOwner == nil {
-      resources += try await store.all(kind: kind.kind, owner: owner).filter { !$0.isDeleting }
+    for kind in kinds.kinds where (!kind.isPassive || kind.isActive != nil) && kind.fixedOwner == nil {
+      let all = try await store.all(kind: kind.kind, owner: owner)
+      resources += all.filter { !$0.isDeleting && kind.isActive?($0) != false }
     }
     let keys = Set(resources.map(\.key))
     return resources.filter { resource in

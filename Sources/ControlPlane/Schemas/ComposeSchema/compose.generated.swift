@@ -5,6 +5,91 @@ import JSON
 import Model
 
 extension V1 {
+  /// The result of the last check for newer images
+  public struct ProjectImageStatus: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(checkedAt: Timestamp? = nil, updatedAt: Timestamp? = nil, message: String? = nil, failure: String? = nil, attempts: [V1.ProjectImageAttempt]? = nil) {
+      object = [:]
+      object.add("checkedAt", checkedAt)
+      object.add("updatedAt", updatedAt)
+      object.add("message", message)
+      object.add("failure", failure)
+      object.add("attempts", attempts)
+    }
+    public enum Field: String, CaseIterable, Sendable { case checkedAt, updatedAt, message, failure, attempts }
+    public var checkedAt: Timestamp? { get { object.value("checkedAt") } set { object.set("checkedAt", newValue) } }
+    /// When a newer image was last deployed
+    public var updatedAt: Timestamp? { get { object.value("updatedAt") } set { object.set("updatedAt", newValue) } }
+    /// What was updated, and what was left as it is
+    public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    public var failure: String? { get { object.value("failure") } set { object.set("failure", newValue) } }
+    /// The last image that was tried for each service. It is not tried again.
+    public var attempts: [V1.ProjectImageAttempt] { get { object.value("attempts", or: nil) } set { object.set("attempts", newValue) } }
+  }
+  public struct ProjectImageAttempt: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(service: String, digest: String, failure: String? = nil) {
+      object = [:]
+      object.add("service", service)
+      object.add("digest", digest)
+      object.add("failure", failure)
+    }
+    public enum Field: String, CaseIterable, Sendable { case service, digest, failure }
+    public var service: String { get { object.value("service", or: nil) } set { object.set("service", newValue) } }
+    public var digest: String { get { object.value("digest", or: nil) } set { object.set("digest", newValue) } }
+    public var failure: String? { get { object.value("failure") } set { object.set("failure", newValue) } }
+  }
+  /// The result of the last fetch of the repository
+  public struct ProjectGitStatus: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(checkedAt: Timestamp? = nil, commit: String? = nil, updatedAt: Timestamp? = nil, isCurrent: Bool? = nil, message: String? = nil, failure: String? = nil, rejectedCommit: String? = nil, rejection: String? = nil) {
+      object = [:]
+      object.add("checkedAt", checkedAt)
+      object.add("commit", commit)
+      object.add("updatedAt", updatedAt)
+      object.add("isCurrent", isCurrent)
+      object.add("message", message)
+      object.add("failure", failure)
+      object.add("rejectedCommit", rejectedCommit)
+      object.add("rejection", rejection)
+    }
+    public enum Field: String, CaseIterable, Sendable { case checkedAt, commit, updatedAt, isCurrent, message, failure, rejectedCommit, rejection }
+    public var checkedAt: Timestamp? { get { object.value("checkedAt") } set { object.set("checkedAt", newValue) } }
+    /// The last commit that was deployed
+    public var commit: String? { get { object.value("commit") } set { object.set("commit", newValue) } }
+    /// When it was deployed
+    public var updatedAt: Timestamp? { get { object.value("updatedAt") } set { object.set("updatedAt", newValue) } }
+    /// Whether it was deployed with the present spec.git
+    public var isCurrent: Bool? { get { object.value("isCurrent") } set { object.set("isCurrent", newValue) } }
+    /// Why a newer commit is waiting
+    public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    public var failure: String? { get { object.value("failure") } set { object.set("failure", newValue) } }
+    /// A commit that has failed. It is not tried again.
+    public var rejectedCommit: String? { get { object.value("rejectedCommit") } set { object.set("rejectedCommit", newValue) } }
+    /// Why it has failed
+    public var rejection: String? { get { object.value("rejection") } set { object.set("rejection", newValue) } }
+  }
+  /// An automatic deployment in progress
+  public struct ProjectUpdate: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(run: String, commit: String? = nil, images: [V1.ProjectImageAttempt]? = nil, previousTags: Members<String>? = nil) {
+      object = [:]
+      object.add("run", run)
+      object.add("commit", commit)
+      object.add("images", images)
+      object.add("previousTags", previousTags)
+    }
+    public enum Field: String, CaseIterable, Sendable { case run, commit, images, previousTags }
+    public var run: String { get { object.value("run", or: nil) } set { object.set("run", newValue) } }
+    public var commit: String? { get { object.value("commit") } set { object.set("commit", newValue) } }
+    public var images: [V1.ProjectImageAttempt] { get { object.value("images", or: nil) } set { object.set("images", newValue) } }
+    /// The digests that tags get back if it fails
+    public var previousTags: Members<String> { get { object.value("previousTags", or: nil) } set { object.set("previousTags", newValue) } }
+  }
   public struct ComposeRequest: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }

@@ -144,6 +144,41 @@ extension V1 {
     /// Digest of the manifest in the registry
     public var digest: String { get { object.value("digest", or: nil) } set { object.set("digest", newValue) } }
   }
+  public struct ImageUpdateList: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.ImageUpdate]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [V1.ImageUpdate] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+  }
+  public struct ImageUpdate: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(name: String, state: String, running: String, latest: String? = nil, message: String? = nil, workloads: [V1.Reference]) {
+      object = [:]
+      object.add("name", name)
+      object.add("state", state)
+      object.add("running", running)
+      object.add("latest", latest)
+      object.add("message", message)
+      object.add("workloads", workloads)
+    }
+    public enum Field: String, CaseIterable, Sendable { case name, state, running, latest, message, workloads }
+    /// The tag, as the workloads write it
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// local: the image was built or imported, so no registry is asked. unknown: the registry has not told.
+    public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+    /// The digest of the image that the workloads run
+    public var running: String { get { object.value("running", or: nil) } set { object.set("running", newValue) } }
+    /// The digest that a pull of the tag would give, which is that for the node's platform
+    public var latest: String? { get { object.value("latest") } set { object.set("latest", newValue) } }
+    /// Why the state is unknown
+    public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    public var workloads: [V1.Reference] { get { object.value("workloads", or: nil) } set { object.set("workloads", newValue) } }
+  }
   public struct ImagePrune: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }

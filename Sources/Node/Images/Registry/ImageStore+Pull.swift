@@ -88,7 +88,7 @@ extension ImageStore {
   }
 
   /// An image by one of its names, and the digest that the registry gave for that name.
-  private func known(_ name: String, _ owner: String) -> (image: StoredImage, source: String)? {
+  func known(_ name: String, _ owner: String) -> (image: StoredImage, source: String)? {
     let (catalog, owner) = (store.state.withLock(\.catalog), ExactString(owner))
     guard let image = try? catalog.image(name, owner: owner), let source = image.names[name] else { return nil }
     return (stored(image, owner, catalog), source)

@@ -19,10 +19,12 @@ enum ProjectKind {
         PrinterColumn("AGE", "metadata.createdAt", .age), PrinterColumn("MESSAGE", "status.message"),
       ],
       validate: { (resource, previous) throws(APIError) in
-        guard resource.spec != previous?.spec else { return }
+        let stored = previous.map { V1.Project.Spec($0.spec).without(.suspend) }
+        guard V1.Project.Spec(resource.spec).without(.suspend) != stored else { return }
         throw .invalid("spec", "is written by the daemon", accepted: "the stored one; deploy with aether compose up")
       }
-    ).passive()
+    ).passive().stopped(by: V1.Project.Spec.Field.suspend.rawValue)
+    definition.isActive = { V1.Project.Spec($0.spec).hasAutomaticUpdates }
     definition.allowsUnderscores = true
     return definition
   }()

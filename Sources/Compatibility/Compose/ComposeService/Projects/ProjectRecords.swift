@@ -82,6 +82,23 @@ final class ProjectRecords: Sendable {
     }
   }
 
+  /// Changes the automatic updates of a project or their results, and returns the project.
+  ///
+  /// - Parameter creates: Whether to create a project that does not exist, instead of throwing.
+  @discardableResult
+  func edit(
+    _ name: String, owner: String, by caller: Caller? = nil, creates: Bool = false,
+    _ change: (inout Typed<V1.Project>) -> Void
+  ) async throws -> Typed<V1.Project> {
+    let key = ProjectKind.key(of: name, owner: owner)
+    return try await locks.with(key) {
+      var project = try await creates ? findOrAdopt(name, owner: owner) : gateway.store.get(V1.Project.self, key)
+      change(&project)
+      try await write(project, by: caller)
+      return try await gateway.store.get(V1.Project.self, key)
+    }
+  }
+
   /// Records a run that has ended. It forgets the files whose services the run has removed, and the whole project if
   /// nothing is left of it.
   func finish(_ run: V1.ProjectRun, of name: String, owner: String, removed: Set<String>) async throws {
@@ -98,7 +115,11 @@ final class ProjectRecords: Sendable {
           && !removed.isDisjoint(with: source.services)
       }
       let isBusy = project.status.runs.contains { $0.state == .running }
-      if existing.isEmpty, project.spec.sources.isEmpty, !isBusy {
+      if hasRemoved, existing.isEmpty {
+        project.stopImageUpdates()
+        project.stopFollowing()
+      }
+      if existing.isEmpty, project.spec.sources.isEmpty, !isBusy, project.spec.git == nil {
         try await vault.removeUnused(of: key, keeping: [])
         _ = try await gateway.store.transaction([.delete(key)])
       } else {
@@ -128,6 +149,7 @@ final class ProjectRecords: Sendable {
     let before = try await find(project.key)
     var status = project.status
     status.summarize(at: .now())
+    status.summarizeUpdates(at: .now())
     let hasNewSpec = before?.spec != project.spec
     status.observedGeneration = (before?.metadata.generation ?? 0) + (hasNewSpec ? 1 : 0)
     let writes: [Write] =

@@ -34,7 +34,8 @@ struct SourceAccess: Sendable {
       directory: source.origin?.directory)
   }
 
-  private func read(_ id: String, of project: String, by caller: Caller) async throws -> (
+  /// Returns a stored source, if the caller may deploy it and read its values.
+  func read(_ id: String, of project: String, by caller: Caller) async throws -> (
     entry: StoredSource, source: ProjectSource
   ) {
     try gateway.authorize(.apply, kind: V1.Pod.kind, .some, by: caller)

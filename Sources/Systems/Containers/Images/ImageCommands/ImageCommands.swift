@@ -9,7 +9,7 @@ public enum ImageCommands {
   public static let all = CommandSet([
     Command(
       "image", "Manage container images",
-      subcommands: [build, pull, push, tag, importArchive, export, list, inspect, history, delete, prune]
+      subcommands: [build, pull, push, tag, importArchive, export, list, outdated, inspect, history, delete, prune]
     ).advising(["load": "use aether image import FILE"]),
     // Docker has these at the top level too.
     build.hidden(as: "build"), pull.hidden(as: "pull"), push.hidden(as: "push"), tag.hidden(as: "tag"),

@@ -25,6 +25,7 @@ struct ImageRoutes: Sendable {
       Route(.delete, "/v1/images/{name}", remove), Route(.post, "/v1/image-pulls", pull),
       Route(.post, "/v1/image-prunes", prune), Route(.post, "/v1/images/{name}/tags", tag),
       Route(.get, "/v1/images/{name}/configuration", configuration), Route(.get, "/v1/images/{name}/history", history),
+      Route(.get, "/v1/image-updates", updates),
     ]
   }
 
@@ -51,6 +52,14 @@ struct ImageRoutes: Sendable {
     try request.requireAccept("application/json")
     let (name, owner) = (context.parameter("name"), try caller(context, to: .get).user)
     return .json(try told { () throws(ImageError) in try service.store.image(name, owner: owner).json(asked: name) })
+  }
+
+  @Sendable private func updates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["selector"])
+    try request.requireAccept("application/json")
+    let selector = try LabelSelector(request.query("selector").first ?? "")
+    let report = ImageUpdateReport(service: service, gateway: gateway, caller: try caller(context, to: .get))
+    return try .json(text: V1.ImageUpdateList(items: try await report.items(selector: selector)).json.bytes())
   }
 
   private func history(of request: HTTPRequest, _ context: HTTPContext) async throws -> ImageHistory {

@@ -53,20 +53,28 @@ public struct ImageService: Service {
   ) async throws(ImageError) -> StoredImage {
     var options = options(for: owner, isAdministrator: isAdministrator)
     options.platform = platform
-    do throws(APIError) {
-      if let credentials {
-        options.credentials[reference.registry] = credentials
-      } else if let login = try await secrets?.credentials(registry: reference.registry, owner: owner) {
-        options.credentials[reference.registry] = PullOptions.Credentials(
-          user: login.username, password: String(decoding: login.password.exposed(), as: UTF8.self))
-      }
-    } catch { throw ImageError(.unauthorized, error.message) }
+    options.credentials[reference.registry] =
+      if let credentials { credentials } else { try await storedLogin(for: reference.registry, owner: owner) }
     let name = Arriving.Name(owner: owner, image: reference.description)
     defer { arriving.progress.withLock { _ = $0.removeValue(forKey: name) } }
     return try await store.pull(reference, owner: owner, options: options) { [arriving] now in
       arriving.progress.withLock { $0[name] = now }
       progress(now)
     }
+  }
+
+  /// Returns the digest of the image that the caller would get by pulling a tag.
+  func latestDigest(of reference: ImageReference, for caller: Caller) async throws(ImageError) -> String {
+    var options = options(for: caller.user, isAdministrator: caller.isAdministrator)
+    options.credentials[reference.registry] = try await storedLogin(for: reference.registry, owner: caller.user)
+    return try await store.latestDigest(of: reference, owner: caller.user, options: options)
+  }
+
+  private func storedLogin(for registry: String, owner: String) async throws(ImageError) -> PullOptions.Credentials? {
+    do throws(APIError) {
+      guard let login = try await secrets?.credentials(registry: registry, owner: owner) else { return nil }
+      return .init(user: login.username, password: String(decoding: login.password.exposed(), as: UTF8.self))
+    } catch { throw ImageError(.unauthorized, error.message) }
   }
 }
 

@@ -9,6 +9,8 @@ struct DownloadPolicy: Sendable {
   private var listed: [CellNetwork.Destination]?
   private let scope: Dialer.Scope
 
+  init(_ scope: Dialer.Scope) { self.scope = scope }
+
   init(_ request: BuildRequest) throws {
     let egress = try CellNetwork.Egress(request.egress ?? "all", field: "egress")
     guard request.network != .none, egress != .none else {

@@ -20,6 +20,10 @@ struct GitCheckout: Sendable {
     git init -q --template= files
     cd files
     git remote add origin "$URL"
+    if [ -n "$KNOWN" ] && [ "$(git ls-remote origin "$REF" | head -n 1 | cut -f 1)" = "$KNOWN" ]; then
+      echo "$KNOWN" >../commit
+      exit
+    fi
     if git fetch -q --depth 1 origin "$REF:refs/build/source" 2>../errors; then
       git checkout -q --detach refs/build/source
       git update-ref -d refs/build/source
@@ -39,6 +43,10 @@ struct GitCheckout: Sendable {
   /// The value of the `Authorization` header. It is sent only to the server of `address`.
   let authorization: String?
   let proxy: GitProxy
+  /// While the ref is at this commit, no files are fetched.
+  var knownCommit: String?
+  /// Whether to refuse a redirect to plain HTTP.
+  var requiresTLS = false
 
   /// Checks the repository out into `folder`.
   ///
@@ -87,7 +95,7 @@ struct GitCheckout: Sendable {
     var variables = [
       "URL": address.encoded, "REF": repository.ref, "SUBMODULES": "\(repository.hasSubmodules)",
       "KEEPS_GIT": "\(repository.keepsGitFolder && parts(ofPath: repository.folder).isEmpty)", "HOME": "/tmp",
-      "GIT_ALLOW_PROTOCOL": "http:https", "GIT_CONFIG_NOSYSTEM": "1", "GIT_TERMINAL_PROMPT": "0",
+      "KNOWN": knownCommit ?? "", "GIT_ALLOW_PROTOCOL": requiresTLS ? "https" : "http:https", "GIT_CONFIG_NOSYSTEM": "1", "GIT_TERMINAL_PROMPT": "0",
       "GIT_CONFIG_COUNT": "\(settings.count)",
     ]
     for (index, (name, value)) in settings.enumerated() {
