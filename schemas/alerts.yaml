@@ -31,7 +31,7 @@ components:
         retryAt: {type: string, format: date-time}
         failures: {type: integer, default: 0}
     AlertResourceStatus:
-      description: "Phases: Ready, Firing, Degraded"
+      description: "Phases: Ready, Firing, Degraded, Stopped"
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object

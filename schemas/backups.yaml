@@ -14,6 +14,7 @@ paths:
       summary: "Back up all nodes now (administrators)"
       parameters:
         - {$ref: "#/components/parameters/Name"}
+        - {name: acceptMissing, in: query, description: "Give up host directories and disks that only earlier backups have", schema: {type: boolean}}
       responses:
         "200": {description: "Progress lines, then a line with the result or error", content: {application/x-ndjson: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
   /v1/backups/{name}/cancellations:
@@ -101,7 +102,7 @@ components:
         leftOut: {type: array, items: {type: string}, description: "Data that is neither saved nor excluded"}
         cancelled: {type: boolean}
     BackupResourceStatus:
-      description: "Phases: Ready, Running, Degraded"
+      description: "Phases: Ready, Running, Degraded, Stopped"
       allOf:
         - {$ref: "#/components/schemas/ResourceStatus"}
         - type: object

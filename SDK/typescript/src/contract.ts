@@ -177,6 +177,7 @@ export type AlertSpec = {
     /** Names, or prefixes followed by *, such as shop/*. */ names?: Array<string>;
     /** Label selector, such as tier=web,env!=test. */ selector?: string;
   };
+  /** Sends no notifications and no heartbeats. Problems that are still firing are sent once the field is removed. */ stopped?: boolean;
   /** Conditions that fire the alert. Only the listed rules apply. */ when?: {
     /** Fires when a resource that should be ready has not been ready for this long. For administrators, that includes an unreachable node and etcd without a quorum. */ notReady?: string | number;
     /** Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden. */ failed?: boolean;
@@ -353,6 +354,7 @@ export type BackupSpec = {
   /** Extended restic options, such as s3.region=eu-west-1. */ options?: Array<string>;
   /** Directories and files of the hosts to save. Those that a Compose project writes to below its own directory are saved anyway. */ include?: Array<string>;
   /** Directories and files of the hosts that are neither saved nor reported. node/NAME leaves out a whole node. */ exclude?: Array<string>;
+  /** Suspends the schedule. Backups can still be run and restored by hand. */ stopped?: boolean;
   /** Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only. */ schedule?: string;
   /** The time zone of the schedule, and of the days in keep. */ timeZone?: string;
   /** Retention policy for complete backups. */ keep?: {

@@ -9,7 +9,7 @@ extension UserCommands {
     "delete", "Delete a user, revoking their tokens, connections and derived credentials", aliases: ["remove"],
     discussion: """
       The name is refused, whoever issued its token, until it is added again. The user's resources are kept, and
-      their workloads are listed. With --stop, the exit status is 1 if one of them is still active.
+      their workloads are listed. With --stop, the exit status is 3 if one of them is still active.
       """,
     options: [.flag("stop", nil, "Also stop the user's workloads, keeping their data; works after a deletion too")],
     operands: [name]

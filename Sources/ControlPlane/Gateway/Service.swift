@@ -25,6 +25,8 @@ public protocol Service: Sendable {
   static func features() -> [ServiceFeature]
   /// Stops workloads that an earlier daemon left running.
   static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws
+  /// Adjusts a state folder that was restored from the backup of a node, before a daemon uses it.
+  static func prepareRestoredState(at state: String, of node: String) async throws
   /// Takes over what a running daemon of an earlier version would close when it stops.
   static func prepareRestart(of daemon: Int32, _ settings: Settings, _ folders: ServiceFolders) async throws
 
@@ -81,6 +83,7 @@ extension Service {
   public static var administratorKinds: [String] { [] }
   public static func features() -> [ServiceFeature] { [] }
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {}
+  public static func prepareRestoredState(at state: String, of node: String) async throws {}
   public static func prepareRestart(of daemon: Int32, _ settings: Settings, _ folders: ServiceFolders) async throws {}
   public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
@@ -249,6 +252,7 @@ public protocol ServicePlan: Sendable {
   func reservePorts(_ context: ServiceContext) async throws
   func start(_ context: ServiceContext) async throws -> any Service
   func endWork(_ folders: ServiceFolders) async throws
+  func prepareRestoredState(at state: String, of node: String) async throws
   func prepareRestart(of daemon: Int32, _ folders: ServiceFolders) async throws
 }
 
@@ -276,6 +280,9 @@ public struct Planned<S: Service>: ServicePlan {
   public func reservePorts(_ context: ServiceContext) async throws { try await S.reservePorts(settings, context) }
   public func start(_ context: ServiceContext) async throws -> any Service { try await S(settings, context) }
   public func endWork(_ folders: ServiceFolders) async throws { try await S.endWork(settings, folders) }
+  public func prepareRestoredState(at state: String, of node: String) async throws {
+    try await S.prepareRestoredState(at: state, of: node)
+  }
 
   public func prepareRestart(of daemon: Int32, _ folders: ServiceFolders) async throws {
     try await S.prepareRestart(of: daemon, settings, folders)

@@ -83,6 +83,8 @@ public struct KindDefinition: Sendable {
   public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
   /// Returns the directories and files of the node that a resource can write to. It is `nil` if the kind has none.
   public var writtenHostPaths: (@Sendable (_ resource: Resource) -> [String])?
+  /// Returns the directories and files of the node that a resource mounts read-only.
+  public var readHostPaths: (@Sendable (_ resource: Resource) -> [String])?
   public var site = Site.controlPlane
   /// Of networks: whether all that is tied to one must be on one node, even if nodes have tunnels to each other.
   public var keepsUsersTogether: (@Sendable (_ resource: Resource) -> Bool)?

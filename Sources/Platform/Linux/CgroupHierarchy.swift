@@ -64,7 +64,7 @@ public struct CgroupHierarchy: Sendable, Equatable {
   private static let legacyControllers: Set<String> = ["cpu", "cpuacct", "cpuset", "blkio", "memory", "pids"]
 
   /// In mountinfo, space, tab, newline and backslash are escaped as three octal digits.
-  private static func unescape(_ text: Substring) -> String {
+  public static func unescape(_ text: Substring) -> String {
     guard text.contains("\\") else { return String(text) }
     var bytes: [UInt8] = []
     var rest = Array(text.utf8)[...]

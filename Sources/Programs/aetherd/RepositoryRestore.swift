@@ -73,7 +73,10 @@ enum RepositoryRestore {
     let download = try await fetch(restic, snapshots, arguments, into: restore.work + "/download")
     report("unpacking")
     let isRehearsal = arguments.flag("rehearse")
-    let count = try await Thread.attempt(name: "restore") { try restore.prepare(download, isRehearsal: isRehearsal) }
+    let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }
+    for service in configuration.services {
+      try await service.prepareRestoredState(at: restore.assembled, of: download.snapshot.host)
+    }
     try requireStoppedAndReplaceable()
     if try !restore.existing().isEmpty {
       // Failures are only reported, since damage to the old state may be the reason for the restore.
@@ -84,13 +87,15 @@ enum RepositoryRestore {
     // Host paths are downloaded beside their targets, which no workload may be able to reach meanwhile.
     let hostPaths = try await HostPathsRestore(download, reserved: [paths.state, paths.runtime], report: report)
     defer { hostPaths.cleanUp() }
-    let hostPathLines = try hostPaths.commit()
+    let rehearsed = try restore.hostPathsOfRehearsal()
+    let outcomes = try hostPaths.commit(replacing: rehearsed)
+    if isRehearsal { try restore.markAsRehearsal(hostPaths: rehearsed.union(outcomes.filter(\.isInPlace).map(\.path))) }
     let aside = try restore.commit(download, configuration: paths.configuration)
     printOut(
       "backup \(download.snapshot.run.id) of \(download.snapshot.host) restored to \(paths.state): \(count) resources, with their data and keys"
     )
     if let aside { printOut("what was there before is in \(aside)") }
-    for line in hostPathLines { printOut(line) }
+    for outcome in outcomes { printOut(outcome.sentence) }
     if isRehearsal {
       printOut(
         "this is a rehearsal: the daemon runs no jobs, sends no alerts, joins no cluster and makes no backups; "

@@ -60,6 +60,8 @@ def workloads_are_listed_and_stopped_without_loss(node):
     sleep = ["sleep", "999"]
     documents = [
         document("Agent", "scout", isolation="cell"),
+        document("Alert", "all", webhook={"url": "https://chat.test/hook"}, watch={"names": ["none"]}),
+        document("Backup", "nightly", repository=node.folder + "/repository", secret="restic", schedule="0 3 1 1 *"),
         document("Cell", "host", namespaces={"user": False}),
         document("Job", "host/nightly", command=["true"], schedule="0 3 1 1 *"),
         document("Cell", "plain"),
@@ -91,6 +93,8 @@ def workloads_are_listed_and_stopped_without_loss(node):
     node.sh("aether user delete ada --stop")
     for what in [
         "agent scout",
+        "alert all",
+        "backup nightly",
         "automaton thermostat",
         "cell host",
         "cell once",

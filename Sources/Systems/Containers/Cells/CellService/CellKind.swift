@@ -13,6 +13,7 @@ enum CellKind {
     definition.nests = true
     definition.hasOwnFiles = { hasOwnFiles(Typed(expecting: $0)) }
     definition.writtenHostPaths = { writtenHostPaths(Typed(expecting: $0)) }
+    definition.readHostPaths = { readHostPaths(Typed(expecting: $0)) }
     definition.site = .node { cell in
       var needs = NodeNeeds(cellOrMachine: cell)
       if writesToRootDirectory(Typed(expecting: cell)) { needs.writesToHost = true }
@@ -66,6 +67,11 @@ enum CellKind {
   static func writtenHostPaths(_ cell: Typed<V1.Cell>) -> [String] {
     let root = writesToRootDirectory(cell) ? [cell.spec.root.path ?? "/"] : []
     return root + cell.untyped.writableMountSources
+  }
+
+  /// Returns the paths of the node that the cell mounts read-only.
+  static func readHostPaths(_ cell: Typed<V1.Cell>) -> [String] {
+    cell.spec.only(.mounts).mounts.filter { $0.mode != .readWrite }.compactMap(\.source)
   }
 
   static let lossOfFiles = "; its writable layer moves to the trash"

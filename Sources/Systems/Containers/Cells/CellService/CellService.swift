@@ -145,6 +145,18 @@ public struct CellService: Service, NodeProvider {
     try await ProcessHistory.noteOrderlyEnd(of: cells, in: store)
   }
 
+  /// The containers of pods and deployments that ran during the backup start again, as after an orderly reboot. One-off
+  /// commands and the attempts of jobs do not, since the original may have completed them.
+  public static func prepareRestoredState(at state: String, of node: String) async throws {
+    let store = try ResourceStore(path: state + "/store")
+    defer { store.close() }
+    try await ProcessHistory.noteOrderlyEnd(in: store) { process in
+      let maker = process.metadata.annotations[Metadata.madeBy] ?? ""
+      let isReplica = [V1.Pod.kind, V1.Deployment.kind].contains { maker.hasPrefix($0.lowercased() + "/") }
+      return isReplica && (process.metadata.node ?? node) == node
+    }
+  }
+
   private static func options(_ settings: Settings, _ folders: ServiceFolders) -> NodeRuntime.Options {
     NodeRuntime.Options(
       directories: NodeDirectories(state: folders.state + "/node", run: folders.runtime),

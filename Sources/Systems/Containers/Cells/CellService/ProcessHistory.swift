@@ -148,11 +148,16 @@ extension ProcessHistory {
   /// - Parameter cells: those of this node; the store of a control plane also has the processes of others.
   static func noteOrderlyEnd(of cells: [CellStatus], in store: ResourceStore) async throws(StoreError) {
     let own = Set(cells.flatMap(\.processes).map(\.configuration.id))
+    try await noteOrderlyEnd(in: store) { $0.metadata.node == nil || own.contains($0.metadata.uid) }
+  }
+
+  /// Notes the orderly end of the running processes that `isAffected` selects.
+  static func noteOrderlyEnd(in store: ResourceStore, where isAffected: (Resource) -> Bool) async throws(StoreError) {
     var next: String?
     repeat {
       let page = try await store.list(kind: V1.Process.kind, limit: StoreLimits.batchWritesMax, continue: next)
       let writes = page.items.compactMap { resource -> Write? in
-        guard resource.metadata.node == nil || own.contains(resource.metadata.uid) else { return nil }
+        guard isAffected(resource) else { return nil }
         var status = Typed<V1.Process>(expecting: resource).status
         var history = ProcessHistory(status)
         guard history.current != nil else { return nil }

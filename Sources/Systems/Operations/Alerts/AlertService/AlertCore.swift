@@ -145,6 +145,7 @@ struct AlertCore: Sendable {
   ///
   /// - Parameter busy: The recipients to which a delivery is under way.
   func deliveries(at now: Timestamp, except busy: Set<Recipient> = []) -> [Delivery] {
+    guard !spec.isStopped else { return [] }
     var deliveries: [Delivery] = []
     for recipient in spec.recipients where !busy.contains(recipient) {
       guard let due = dueAt(recipient), due <= now else { continue }
@@ -185,8 +186,11 @@ struct AlertCore: Sendable {
     let error = errors.joined(separator: "; ")
     conditions.set("Ready", errors.isEmpty, reason: reason, message: error, at: now)
     let firing = problems.items.filter { $0.state == .firing }
+    var phase = firing.isEmpty ? "Ready" : "Firing"
+    if !errors.isEmpty { phase = "Degraded" }
+    if spec.isStopped { phase = "Stopped" }
     return V1.Alert.Status(
-      phase: !errors.isEmpty ? "Degraded" : firing.isEmpty ? "Ready" : "Firing", observedGeneration: generation,
+      phase: phase, observedGeneration: generation,
       message: errors.isEmpty ? firing.last?.sentence : error, conditions: conditions,
       firing: Int64(firing.count + problems.truncated),
       problems: problems.items.map { $0.status(recipients: spec.recipients) }, receivers: receivers,

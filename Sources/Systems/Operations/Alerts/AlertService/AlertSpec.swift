@@ -26,9 +26,11 @@ struct AlertSpec: Sendable {
   var webhook: Webhook?
   var mail: Mail?
   var heartbeat: Heartbeat?
+  var isStopped: Bool
 
   init(_ json: JSON) throws(APIError) {
     let spec = V1.Alert.Spec(json)
+    isStopped = spec.stopped == true
     let watch = spec.watch ?? .empty
     owners = watch.owners
     for (index, owner) in owners.enumerated() where owner != "*" && owner.contains("*") {

@@ -52,7 +52,7 @@ actor Notifier {
       let status = core?.status(at: now) ?? status
       core = AlertCore(key, spec, generation: generation, status: status, privilege: privilege, at: now)
       heartbeats?.cancel()
-      heartbeats = spec.heartbeat.map { heartbeat in Task { await send(heartbeat) } }
+      heartbeats = spec.isStopped ? nil : spec.heartbeat.map { heartbeat in Task { await send(heartbeat) } }
     }
     // The privilege decides what can be observed, and observing a list forgets that the privilege is too low.
     core?.setPrivilege(privilege, at: now)

@@ -57,7 +57,7 @@ actor QuorumWatcher {
     var ended = unfinished.union(reports.keys)
     for alert in try await environment.store.all(kind: V1.Alert.kind) where !alert.isDeleting {
       let uid = alert.metadata.uid
-      guard isDown || ended.contains(uid), var spec = try? AlertSpec(alert.spec) else { continue }
+      guard isDown || ended.contains(uid), var spec = try? AlertSpec(alert.spec), !spec.isStopped else { continue }
       // Only the leader sends heartbeats, so that a monitor notices when there is none.
       spec.heartbeat = nil
       let privilege = Privilege(of: alert.metadata.owner, environment.access)

@@ -1,9 +1,18 @@
+import Glibc
 import Model
 import System
 
 /// Restores all host paths of a backup while no workload runs. Where files are in the way, the restored ones are put
 /// beside them.
 public struct HostPathsRestore: Sendable {
+  /// Where the files of one host path are after the restore.
+  public struct Outcome: Sendable {
+    public let path: String
+    /// Whether they are at that path, and not beside it.
+    public let isInPlace: Bool
+    public let sentence: String
+  }
+
   private var restores: [(hostPath: Manifest.Folder, isBeside: Bool, restore: HostPathRestore)] = []
 
   /// Downloads the host paths into temporary folders.
@@ -15,7 +24,7 @@ public struct HostPathsRestore: Sendable {
       report("downloading " + hostPath.path)
       do {
         let isBeside = !HostPathRestore.isVacant(Files.resolved(hostPath.path))
-        let target = isBeside ? Self.freePath(beside: hostPath.path, run: download.snapshot.run.id) : hostPath.path
+        let target = isBeside ? Self.freePath("\(hostPath.path).restored-\(download.snapshot.run.id)") : hostPath.path
         let restore = try HostPathRestore(target: target, writable: [], reserved: reserved.map(Files.resolved))
         restores.append((hostPath, isBeside, restore))
         try await download.fetchHostPath(hostPath.path, into: restore.output, report)
@@ -28,28 +37,38 @@ public struct HostPathsRestore: Sendable {
     }
   }
 
-  private static func freePath(beside path: String, run: String) -> String {
-    var candidate = "\(path).restored-\(run)"
+  /// Returns the path, with a number added if it exists.
+  private static func freePath(_ path: String) -> String {
+    var candidate = path
     var number = 1
     while Files.exists(candidate) {
       number += 1
-      candidate = "\(path).restored-\(run)-\(number)"
+      candidate = "\(path)-\(number)"
     }
     return candidate
   }
 
   /// Moves the host paths into their places. It blocks.
   ///
-  /// - Returns: For each, a sentence that says where it is.
-  public func commit() throws -> [String] {
+  /// - Parameter rehearsed: The paths that an earlier rehearsal has filled. Their files are moved aside.
+  public func commit(replacing rehearsed: Set<String>) throws -> [Outcome] {
     try restores.map { hostPath, isBeside, restore in
       try restore.commit()
+      let path = hostPath.path
       let target = restore.target.absolute
       let missingLinks = hostPath.aliases.filter { !Files.exists($0) }
       let advice =
         missingLinks.isEmpty ? "" : "; workloads need a link to it at " + missingLinks.joined(separator: ", ")
-      guard isBeside else { return "\(target) restored" + advice }
-      return "\(hostPath.path) exists and was NOT changed; the files of the backup are in \(target)" + advice
+      guard isBeside else { return Outcome(path: path, isInPlace: true, sentence: "\(target) restored" + advice) }
+      let aside = Self.freePath(path + ".rehearsed")
+      // A mount point cannot be renamed.
+      guard rehearsed.contains(path), rename(path, aside) == 0 else {
+        let sentence = "\(path) exists and was NOT changed; the files of the backup are in \(target)"
+        return Outcome(path: path, isInPlace: false, sentence: sentence + advice)
+      }
+      try Files.rename(target, to: path)
+      let sentence = "\(path) restored; the files of the rehearsal are in \(aside)"
+      return Outcome(path: path, isInPlace: true, sentence: sentence + advice)
     }
   }
 

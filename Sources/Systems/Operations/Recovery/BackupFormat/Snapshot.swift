@@ -48,6 +48,9 @@ public struct Snapshot: Sendable {
   public let host: String
   /// The uid of the Backup resource.
   public let plan: String
+  /// Identifies the state folder, and so tells a node from an earlier one with the same name. It is empty for a state
+  /// folder that version 0.2.0 has backed up.
+  public let installation: String
   public let run: Run
   public let role: Role
   /// The absolute paths that the snapshot holds.
@@ -58,8 +61,8 @@ public struct Snapshot: Sendable {
   public var hasManifest: Bool { role == .complete || role == .incomplete }
 
   /// Returns the value of restic's `--tag` option for a new snapshot.
-  public static func tags(plan: String, run: Run, _ role: Role) -> String {
-    "aether,plan=\(plan),run=\(run.id),number=\(run.number),role=\(role.rawValue)"
+  public static func tags(plan: String, installation: String, run: Run, _ role: Role) -> String {
+    "aether,plan=\(plan),installation=\(installation),run=\(run.id),number=\(run.number),role=\(role.rawValue)"
   }
 
   /// Decodes an entry of `restic snapshots`. Returns `nil` if it lacks Aether's tags.
@@ -70,6 +73,7 @@ public struct Snapshot: Sendable {
     guard let plan = tag("plan"), let runID = tag("run"), let role = tag("role").flatMap(Role.init) else { return nil }
     self.plan = plan
     self.role = role
+    installation = tag("installation") ?? ""
     run = Run(number: Int(tag("number").flatMap { UInt32($0) } ?? 0), id: runID)
     id = json["id"].text
     host = json["hostname"].text

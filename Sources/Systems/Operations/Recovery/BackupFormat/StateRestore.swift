@@ -14,12 +14,31 @@ public struct StateRestore: Sendable {
 
   /// The temporary folder into which the backup is downloaded.
   public var work: String { state + "/restoring" }
-  private var assembled: String { work + "/state" }
+  /// The folder in which ``prepare(_:)`` builds the new state.
+  public var assembled: String { work + "/state" }
   /// A file that exists while the state is being replaced, so that an interrupted restore is detected.
   private var unfinishedMarker: String { state + "/restore-unfinished" }
 
-  /// The name of a file that marks the state folder as a copy for a rehearsal.
+  /// The name of the folder in which a node records facts about its repositories.
+  public static let repositoriesFolder = "repositories"
+  /// The end of the names of those records that are about the disks of one host.
+  public static let mountRecordSuffix = "-mounts"
+  /// The name of a file that marks the state folder as a copy for a rehearsal. It lists the host paths that the
+  /// rehearsal has filled, each followed by a NUL.
   private static let rehearsalMarker = "rehearsal"
+
+  /// Returns the host paths that hold the files of a rehearsal.
+  public func hostPathsOfRehearsal() throws -> Set<String> {
+    guard Self.isRehearsal(in: state) else { return [] }
+    let paths = try Files.read("\(state)/\(Self.rehearsalMarker)", limit: 16 << 20).split(separator: 0)
+    return Set(paths.map { String(decoding: $0, as: UTF8.self) })
+  }
+
+  /// Marks the prepared state as a copy for a rehearsal.
+  public func markAsRehearsal(hostPaths: Set<String>) throws {
+    let content = hostPaths.sorted().flatMap { $0.utf8 + [0] }
+    try Files.replace("\(assembled)/\(Self.rehearsalMarker)", with: content, durable: true)
+  }
 
   /// Returns whether the folder `state` was restored for a rehearsal.
   public static func isRehearsal(in state: String) -> Bool { Files.exists("\(state)/\(rehearsalMarker)") }
@@ -52,10 +71,9 @@ public struct StateRestore: Sendable {
   /// Assembles the new state in ``work``. It blocks.
   ///
   /// - Returns: The number of resources.
-  public func prepare(_ download: Download, isRehearsal: Bool) throws -> Int {
+  public func prepare(_ download: Download) throws -> Int {
     try Files.rename(download.staging + "/files", to: assembled)
     try RestoredRun(download).write(in: assembled)
-    if isRehearsal { try Files.replace("\(assembled)/\(Self.rehearsalMarker)", with: [], durable: true) }
     let folders = download.manifest.folders.enumerated().map { (folder: $1, temporaryPath: "\(work)/\($0)") }
     for (folder, temporaryPath) in folders { try download.assemble(folder, at: temporaryPath) }
     for (folder, temporaryPath) in folders.reversed() {
@@ -65,6 +83,12 @@ public struct StateRestore: Sendable {
       try Files.rename(temporaryPath, to: "\(assembled)/\(folder.path)")
     }
     for path in download.manifest.omitted { try Files.removeTree("\(assembled)/\(path)") }
+    let records = "\(assembled)/\(Self.repositoriesFolder)"
+    if Files.isDirectory(records) {
+      for name in try Files.names(in: records) where name.hasSuffix(Self.mountRecordSuffix) {
+        try Files.removeTree("\(records)/\(name)")
+      }
+    }
     return try ResourceStore.restore(from: download.staging + "/store", to: assembled + "/store").resources
   }
 

@@ -26,7 +26,7 @@ struct BackupCalls: Sendable {
       return true
     }
     list = NodeCall("backup-list") { try await restores.list(RepositoryRequest($0), $1) }
-    find = NodeCall("backup-find") { .bool(try await restores.has(FetchRequest($0), $1)) }
+    find = NodeCall("backup-find") { try await restores.find(FetchRequest($0), $1).json }
     fetch = NodeCall("backup-fetch") { try await restores.fetch(FetchRequest($0), $1) }
     transfer = RestoreTransfer(restores: restores, workFolder: layout.workFolder)
     // A daemon that was killed has left its temporary files beside restic's cache.

@@ -100,7 +100,8 @@ struct BackupHistory: Sendable {
     } else {
       conditions.remove(type: "Succeeded")
     }
-    let idlePhase = failure == nil ? "Ready" : "Degraded"
+    var idlePhase = failure == nil ? "Ready" : "Degraded"
+    if spec.isStopped { idlePhase = "Stopped" }
     return V1.Backup.Status(
       phase: activity == nil ? idlePhase : "Running",
       observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready",

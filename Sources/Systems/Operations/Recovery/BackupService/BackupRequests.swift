@@ -34,13 +34,15 @@ struct BackUpRequest: Sendable {
   let creates: Bool
   /// The problems that the run has had so far. No old backup is pruned if there are any.
   let problems: [String]
-  /// The paths of the node that its workloads write to.
-  let hostPaths: [WrittenHostPath]
+  /// The paths of the node that its workloads mount.
+  let hostPaths: [MountedHostPath]
+  /// Whether host paths and disks that only earlier backups have are given up.
+  let acceptsMissing: Bool
 
   var json: JSON {
     repository.json.with([
       "run": .string(run), "creates": .bool(creates), "problems": JSON(texts: problems),
-      "hostPaths": .array(hostPaths.map(\.json)),
+      "hostPaths": .array(hostPaths.map(\.json)), "acceptMissing": .bool(acceptsMissing),
     ])
   }
 }
@@ -52,7 +54,7 @@ extension BackUpRequest {
     else { throw APIError(.invalid, "the request for a backup is incomplete") }
     self.init(
       repository: try RepositoryRequest(json), run: run, creates: creates, problems: problems.compactMap(\.stringValue),
-      hostPaths: try json["hostPaths"].items.map(WrittenHostPath.init))
+      hostPaths: try json["hostPaths"].items.map(MountedHostPath.init), acceptsMissing: json["acceptMissing"] == true)
   }
 }
 
@@ -124,6 +126,25 @@ enum RestoreItem: Sendable {
       let name = json["name"]?.stringValue
     else { throw incomplete }
     self = .resource(ResourceKey(owner: owner, kind: kind, name: name), copyName: newName)
+  }
+}
+
+/// A node's answer to the question whether its backups have an item.
+enum ItemPresence: Sendable {
+  case absent
+  case inRequestedBackup
+  /// Only the last backup of an earlier node with the same name has it.
+  case inBackupOfPredecessor
+
+  /// Version 0.2.0 answers with a Boolean.
+  var json: JSON { self == .inBackupOfPredecessor ? "predecessor" : .bool(self == .inRequestedBackup) }
+
+  init(_ json: JSON) {
+    switch json {
+    case .bool(true): self = .inRequestedBackup
+    case .string("predecessor"): self = .inBackupOfPredecessor
+    default: self = .absent
+    }
   }
 }
 

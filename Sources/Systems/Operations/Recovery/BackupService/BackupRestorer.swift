@@ -135,20 +135,29 @@ struct BackupRestorer: Sendable {
     among candidates: [BackupSource], otherwise absence: APIError?, _ report: @escaping NodeCall.ProgressHandler
   ) async throws -> BackupSource {
     var holders: [BackupSource] = []
+    var holdersByPredecessor: [BackupSource] = []
     var problems: [String] = []
     for source in candidates {
       report(source.prefix + "looking for " + item.title)
       let request = FetchRequest(repository: source.reader.request, item: item, run: run)
       do {
         let answer = try await calls.find(request.json, on: source.reader.node, gateway, onProgress: report)
-        if answer == true { holders.append(source) }
+        switch ItemPresence(answer) {
+        case .inRequestedBackup: holders.append(source)
+        case .inBackupOfPredecessor: holdersByPredecessor.append(source)
+        case .absent: break
+        }
       } catch {
         try Task.checkCancellation()
         if !source.isEmpty(given: error) { problems.append(source.prefix + error.message) }
       }
     }
     // The backups of a removed node never change, so they are older than those of a node that has the item now.
-    if holders.contains(where: { $0.presence == .connected }) { holders.removeAll { $0.presence == .removed } }
+    if holders.contains(where: { $0.presence == .connected }) {
+      holders.removeAll { $0.presence == .removed }
+    } else {
+      holders += holdersByPredecessor
+    }
     guard holders.count < 2 else {
       let nodes = holders.compactMap(\.node).joined(separator: ", ")
       throw APIError(.conflict, "the backups of several nodes have \(item.title); choose with --node: \(nodes)")

@@ -62,7 +62,9 @@ final class BackupRun: Sendable {
   func end(_ reason: Ending) { ending.update { $0 = $0 ?? reason } }
 
   /// Carries out the run, and returns how it went.
-  func perform() async -> BackupHistory.Run {
+  ///
+  /// - Parameter acceptingMissing: Whether to give up host paths and disks that only earlier backups have.
+  func perform(acceptingMissing: Bool) async -> BackupHistory.Run {
     guard gateway.access.isAdministered(backup.metadata.owner) else {
       note("its owner \(backup.metadata.owner) is not an administrator in `aether user list`; declare it again as one")
       return finish()
@@ -71,7 +73,7 @@ final class BackupRun: Sendable {
     let startedHooks = Monitor<Set<Int>>([])
     let work = Task {
       await runBeforeHooks(noting: startedHooks)
-      await backUpNodes()
+      await backUpNodes(acceptingMissing: acceptingMissing)
       hasStopped.update { $0 = true }
       if !Task.isCancelled { end(.finished) }
     }
@@ -150,7 +152,7 @@ final class BackupRun: Sendable {
 
   // MARK: Nodes
 
-  private func backUpNodes() async {
+  private func backUpNodes(acceptingMissing: Bool) async {
     // After a failed hook the backup is still made, but no old backup is pruned.
     let failedHooks = outcome.withLock { $0.problems }
     do {
@@ -165,24 +167,27 @@ final class BackupRun: Sendable {
           progress.note(source.prefix + "skipped, since it is drained")
           continue
         }
-        let result = await backUp(source, hostPaths: inventory.paths(on: source.node), after: failedHooks)
+        let entry = BackupHistory.entry(for: spec.repository, of: source.node)
+        let request = BackUpRequest(
+          repository: source.request, run: Snapshot.Run.id(startingAt: startedAt),
+          creates: repositories.withLock { !$0.contains(entry) }, problems: failedHooks,
+          hostPaths: inventory.paths(on: source.node), acceptsMissing: acceptingMissing)
+        let result = await backUp(source, request)
+        if result != nil { repositories.withLock { _ = $0.insert(entry) } }
         missingEverywhere.formIntersection(result?.missingInclusions ?? [])
       }
       for path in missingEverywhere.sorted() { note("\(path) of spec.include does not exist") }
       try await noteDataWithoutDaemon()
+      for node in spec.excludedNodes where try await gateway.store.find(NodeRecord.key(node)) == nil {
+        outcome.withLock { $0.warnings.append("node/\(node) of spec.exclude is not a node of the cluster") }
+      }
     } catch {
       if !Task.isCancelled { note(error.message) }
     }
   }
 
   /// Backs up one node and adds its result to the run. Returns `nil` if that fails.
-  private func backUp(_ source: BackupSource, hostPaths: [WrittenHostPath], after failedHooks: [String]) async
-    -> BackUpResult?
-  {
-    let entry = BackupHistory.entry(for: spec.repository, of: source.node)
-    let request = BackUpRequest(
-      repository: source.request, run: Snapshot.Run.id(startingAt: startedAt),
-      creates: repositories.withLock { !$0.contains(entry) }, problems: failedHooks, hostPaths: hostPaths)
+  private func backUp(_ source: BackupSource, _ request: BackUpRequest) async -> BackUpResult? {
     var result: BackUpResult
     do {
       result = try BackUpResult(
@@ -191,9 +196,8 @@ final class BackupRun: Sendable {
       if !Task.isCancelled { note(source.prefix + error.message) }
       return nil
     }
-    repositories.withLock { _ = $0.insert(entry) }
     if result.leftOut == nil {
-      let paths = hostPaths.filter(\.isPlaced).map(\.path) + spec.included
+      let paths = request.hostPaths.filter(\.isPlaced).map(\.path) + spec.included
       let leftOut = Set(paths.filter { !spec.excludedPaths.contains(where: $0.lies) }).sorted()
       result.leftOut = leftOut
       if !leftOut.isEmpty {
@@ -202,7 +206,7 @@ final class BackupRun: Sendable {
       }
     }
     outcome.withLock { [result] run in
-      run.problems += result.problems.filter { !failedHooks.contains($0) }.map { source.prefix + $0 }
+      run.problems += result.problems.filter { !request.problems.contains($0) }.map { source.prefix + $0 }
       // The status shows the first warning, which should be one about data that is left out.
       let position = result.leftOut?.isEmpty == false && run.leftOut.isEmpty ? 0 : run.warnings.count
       run.warnings.insert(contentsOf: result.warnings.map { source.prefix + $0 }, at: position)

@@ -134,7 +134,8 @@ actor BackupRunner {
 
   /// Starts a run, which continues even if the caller disconnects.
   @discardableResult
-  func start(_ backup: Resource, _ report: @escaping NodeCall.ProgressHandler) throws -> Task<BackupHistory.Run, Never>
+  func start(_ backup: Resource, acceptingMissing: Bool = false, _ report: @escaping NodeCall.ProgressHandler) throws
+    -> Task<BackupHistory.Run, Never>
   {
     let uid = backup.metadata.uid
     guard !isStopped else { throw APIError(.unavailable, "the daemon is stopping") }
@@ -151,17 +152,19 @@ actor BackupRunner {
     return track(run, of: backup, isRecorded: true) {
       // The status must say `Running` before any hook starts.
       await self.review()
-      return await run.perform()
+      return await run.perform(acceptingMissing: acceptingMissing)
     }
   }
 
   /// Starts a run that a user has asked for, after the cleanup of an earlier daemon's run.
-  func startOnRequest(_ backup: Resource, _ report: @escaping NodeCall.ProgressHandler) async throws -> Task<
-    BackupHistory.Run, Never
-  > {
+  func startOnRequest(_ backup: Resource, acceptingMissing: Bool, _ report: @escaping NodeCall.ProgressHandler)
+    async throws -> Task<
+      BackupHistory.Run, Never
+    >
+  {
     if histories[backup.metadata.uid] == nil { await review() }
     if let (run, task) = running[backup.metadata.uid], run.isCleaningUp { _ = await task.value }
-    return try start(backup, report)
+    return try start(backup, acceptingMissing: acceptingMissing, report)
   }
 
   /// Cancels the run in progress, and returns it once its `after` hooks have run.

@@ -50,9 +50,11 @@ public final class BackupService: Service {
   public func stop(endsWork: Bool) async { runner.withLock { $0 = nil } }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    @Sendable func backup(_ request: HTTPRequest, _ context: HTTPContext) async throws -> Resource {
+    @Sendable func backup(_ request: HTTPRequest, _ context: HTTPContext, query: Set<String> = []) async throws
+      -> Resource
+    {
       try context.caller().requireAdministrator()
-      try request.checkQuery([])
+      try request.checkQuery(query)
       return try await gateway.store.get(gateway.key(kind: BackupSpec.kind, context))
     }
     @Sendable func catalog(_ request: HTTPRequest, _ context: HTTPContext) async throws -> BackupCatalog {
@@ -65,9 +67,10 @@ public final class BackupService: Service {
         return .json(try await catalog(request, context).list().json)
       },
       Route(.post, "/v1/backups/{name}/runs") { [self] request, context in
-        let backup = try await backup(request, context)
+        let backup = try await backup(request, context, query: ["acceptMissing"])
+        let acceptsMissing = try request.queryFlag("acceptMissing")
         let runner = try startedRunner()
-        return .progress { try await runner.startOnRequest(backup, $0).value.json }
+        return .progress { try await runner.startOnRequest(backup, acceptingMissing: acceptsMissing, $0).value.json }
       },
       Route(.post, "/v1/backups/{name}/cancellations") { [self] request, context in
         let backup = try await backup(request, context)

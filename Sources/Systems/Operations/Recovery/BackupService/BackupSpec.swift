@@ -26,7 +26,9 @@ struct BackupSpec: Sendable {
   let repository: String
   let secret: String
   let options: [String]
+  /// The schedule, which is `nil` while the backup is stopped.
   let schedule: Schedule?
+  let isStopped: Bool
   let retention: Retention
   /// The host paths that are saved besides those of projects.
   let included: [String]
@@ -55,7 +57,9 @@ struct BackupSpec: Sendable {
     do { zone = try TimeZones.rule(named: spec.timeZone) } catch {
       throw APIError(.invalid, "spec.timeZone: \(error)", field: "spec.timeZone")
     }
-    schedule = try spec.schedule.map { text throws(APIError) in try Schedule(text, zone: zone) }
+    let declaredSchedule = try spec.schedule.map { text throws(APIError) in try Schedule(text, zone: zone) }
+    isStopped = spec.stopped == true
+    schedule = isStopped ? nil : declaredSchedule
     var counts: [Retention.Period: Int] = [:]
     for member in spec.keep.object.members {
       if let period = Retention.Period(rawValue: member.name) { counts[period] = Int(member.value.integerValue ?? 1) }

@@ -1,6 +1,5 @@
 import Archive
 import BackupFormat
-import CArchive
 import Glibc
 import Model
 import System
@@ -16,7 +15,9 @@ struct HostRoot: Sendable {
   var excluded: [String] = []
   /// The outermost directory above it that a workload can write to, and in which it may therefore be renamed.
   var writableAncestor: String?
-  private let device: dev_t
+  /// Whether it is on a file system whose times come from another host's clock.
+  var isOnNetworkFileSystem = false
+  fileprivate let device: dev_t
   private let inode: ino_t
 
   fileprivate init(path: String, status: stat) {
@@ -36,19 +37,6 @@ struct HostRoot: Sendable {
     var status = stat()
     return lstat(path, &status) == 0 && status.st_dev == device && status.st_ino == inode
   }
-
-  /// Whether it is on a file system whose times come from another host's clock.
-  var isOnNetworkFileSystem: Bool {
-    let types = ["nfs", "nfs4", "cifs", "smb3", "ceph", "9p", "virtiofs"]
-    let number = "\(gnu_dev_major(device)):\(gnu_dev_minor(device))"
-    let table = String(decoding: (try? Files.read("/proc/self/mountinfo", limit: 64 << 20)) ?? [], as: UTF8.self)
-    // proc(5): the third field of a line is the device, and the type follows a single hyphen.
-    let fields = table.split(separator: "\n").lazy.map { $0.split(separator: " ") }.first {
-      $0.count > 2 && $0[2] == number
-    }
-    guard let type = fields?.drop(while: { $0 != "-" }).dropFirst().first else { return false }
-    return types.contains(String(type)) || type.hasPrefix("fuse.")
-  }
 }
 
 /// Decides which host paths a backup of this node saves, and which it must report. It reads the file system, and blocks.
@@ -62,29 +50,26 @@ struct HostPathSelection: Sendable {
   /// The entries of `spec.include` that do not exist on this node.
   private(set) var missingInclusions: [String] = []
 
+  /// What the next run must know about this one.
+  private(set) var record = EarlierHostPaths()
+
   private let userFolders: UserFolders
-  private let previous: [String]
+  private let earlier: EarlierHostPaths
   /// The declared and the real form of each excluded path, and the paths that never count as host paths.
   private let excluded: [String]
   /// The real paths that workloads can write to.
   private let writable: [String]
 
-  /// Selects no path.
-  init() {
-    userFolders = UserFolders()
-    previous = []
-    excluded = []
-    writable = []
-  }
-
   /// - Parameters:
   ///   - reserved: The daemon's own folders and the repository.
-  ///   - previous: The host paths in the last complete backup.
+  ///   - earlier: The record of the last run.
   init(
-    written: [WrittenHostPath], _ spec: BackupSpec, reserved: [String], previous: [String], _ userFolders: UserFolders
-  ) {
+    mounted: [MountedHostPath], _ spec: BackupSpec, reserved: [String], earlier: EarlierHostPaths,
+    _ userFolders: UserFolders
+  ) throws {
     self.userFolders = userFolders
-    self.previous = previous
+    self.earlier = earlier
+    let written = mounted.filter(\.isWritable)
     let writable = written.compactMap { HostPath(at: $0.path)?.real }.filter { $0 != "/" }
     self.writable = writable
     // A workload must not be able to exclude another's data by replacing an excluded directory with a link.
@@ -94,16 +79,35 @@ struct HostPathSelection: Sendable {
     excluded = spec.excludedPaths + realExclusions.map(\.real) + reserved
     for path in spec.included {
       if HostPath(at: path) == nil { missingInclusions.append(path) }
-      add(path, user: "spec.include", limit: nil, isRequired: false)
+      if let folder = reserved.first(where: path.lies) {
+        warnings.append("\(path) of spec.include has no effect, since \(folder) is the daemon's or the repository")
+      }
+      if let saved = add(path, user: "spec.include", limit: nil, isRequired: false) {
+        record.included.appendIfNew(saved)
+      }
     }
-    let isWanted = { (path: WrittenHostPath) in path.isInProject || spec.included.contains(where: path.path.lies) }
-    for path in written.filter(isWanted) {
-      add(path.path, user: path.user, limit: path.limit, isRequired: path.isPlaced)
+    let isWanted = { (path: MountedHostPath) in path.isInProject || spec.included.contains(where: path.path.lies) }
+    for path in mounted.filter(isWanted) {
+      let saved = add(path.path, user: path.user, limit: path.limit, isRequired: path.isPlaced)
+      if let saved, path.isInProject { record.ofProjects.appendIfNew(saved) }
     }
-    mergeNestedRoots()
+    // Looking into a mount point mounts a disk that is only mounted on demand.
+    for point in earlier.mountPoints { _ = Files.exists(point + "/.") }
+    let mounts = try MountTable()
+    let missingDisks = Set(earlier.mountPoints).subtracting(mounts.diskMountPoints)
+    for path in earlier.ofProjects where !record.ofProjects.contains(path) && !isExcluded(path) {
+      addUnused(path, isOnMissingDisk: missingDisks.contains(where: path.lies))
+    }
+    mergeNestedRoots(mounts)
+    checkDisks(present: mounts.diskMountPoints, missing: missingDisks)
     for path in written where !isWanted(path) { noteIfLeftOut(path) }
     if !leftOut.isEmpty { warnings.insert(Self.warning(about: leftOut), at: 0) }
+    for path in spec.excludedPaths where path.contains("*") && !Files.exists(path) {
+      warnings.append("\(path) of spec.exclude excludes nothing, since * has no special meaning there")
+    }
   }
+
+  private static let adviceForMissing = "if that is intended, run the backup once with --accept-missing"
 
   /// Returns whether a path belongs to the kernel's interfaces, and not to a disk.
   static func isKernelPath(_ path: String) -> Bool { ["/dev", "/proc", "/sys"].contains(where: path.lies) }
@@ -130,51 +134,90 @@ struct HostPathSelection: Sendable {
   /// Adds a path to those that are saved, or records why it cannot be.
   ///
   /// - Parameter isRequired: Whether the path is expected to exist on this node.
-  private mutating func add(_ declared: String, user: String, limit: PathLimit?, isRequired: Bool) {
-    guard !isExcluded(declared) else { return }
-    guard let found = HostPath(at: declared) else { return noteMissing(declared, user: user, isRequired: isRequired) }
+  /// - Returns: The path that the next run must look for: the real one, or one that only earlier backups have.
+  private mutating func add(_ declared: String, user: String, limit: PathLimit?, isRequired: Bool) -> String? {
+    guard !isExcluded(declared) else { return nil }
+    let earlierPath = earlier.contains(declared) ? declared : nil
+    guard let found = HostPath(at: declared) else {
+      noteMissing(declared, user: user, isRequired: isRequired)
+      return earlierPath
+    }
     let isLinkTrusted =
       !writable.contains(where: found.hasLink(leadingOutOf:))
       && (try? userFolders.resolve(declared, isModest: false, within: limit)) == found.real
     guard isLinkTrusted, found.real != "/" else {
       let text = "\(declared) (\(user)) is not saved, since it has a symbolic link that a workload or a user can change"
-      if previous.contains(declared) { problems.appendIfNew(text) } else { warnings.appendIfNew(text) }
-      return
+      if earlierPath == nil { warnings.appendIfNew(text) } else { problems.appendIfNew(text) }
+      return earlierPath
     }
-    guard !isExcluded(found.real), let status = Self.statusOfData(at: found.real) else { return }
-    guard status.st_mode & S_IFMT != S_IFBLK else { return leftOut.appendIfNew("\(declared) (\(user))") }
+    guard !isExcluded(found.real), let status = Self.statusOfData(at: found.real) else { return nil }
+    guard status.st_mode & S_IFMT != S_IFBLK else {
+      leftOut.appendIfNew("\(declared) (\(user))")
+      return nil
+    }
     if !roots.contains(where: { $0.path == found.real }) { roots.append(HostRoot(path: found.real, status: status)) }
     if let alias = TreePath(declared)?.absolute, alias != found.real,
       let index = roots.firstIndex(where: { $0.path == found.real })
     {
       roots[index].aliases.appendIfNew(alias)
     }
+    return found.real
   }
 
   /// A path that earlier backups have may be on a disk that is not mounted, so those backups must stay.
   private mutating func noteMissing(_ declared: String, user: String, isRequired: Bool) {
     var status = stat()
     let isDanglingLink = lstat(declared, &status) == 0
-    if previous.contains(declared) || (isDanglingLink && isRequired) {
+    if earlier.contains(declared) {
+      problems.appendIfNew("\(declared) (\(user)) is missing; \(Self.adviceForMissing)")
+    } else if isDanglingLink && isRequired {
       problems.appendIfNew("\(declared) (\(user)) is missing; bring it back, or add it to spec.exclude")
     } else if isRequired {
       warnings.appendIfNew("\(declared) (\(user)) does not exist")
     }
   }
 
+  /// Keeps saving a path of a project that no workload mounts any more, as after `compose down`.
+  private mutating func addUnused(_ path: String, isOnMissingDisk: Bool) {
+    guard HostPath(at: path)?.real == path, let status = Self.statusOfData(at: path) else {
+      if isOnMissingDisk { return record.ofProjects.append(path) }
+      return warnings.append("\(path) is gone, and is only in earlier backups, until those expire")
+    }
+    record.ofProjects.append(path)
+    guard !roots.contains(where: { path.lies(in: $0.path) }) else { return }
+    roots.append(HostRoot(path: path, status: status))
+    warnings.append("\(path) is still saved, although no workload uses it; delete it or add it to spec.exclude")
+  }
+
+  /// Records the disks that the saved paths are on, and reports those that were mounted at the last run only. Without
+  /// its disk a directory looks empty, or a database has been initialised in it again.
+  private mutating func checkDisks(present: Set<String>, missing: Set<String>) {
+    let paths = roots.map(\.path) + record.ofProjects + record.included
+    for point in present.union(missing).sorted() {
+      let isAbove = paths.contains { $0.lies(in: point) }
+      let isBelow = paths.contains(where: point.lies) && !isExcluded(point)
+      guard isAbove || isBelow else { continue }
+      record.mountPoints.append(point)
+      guard missing.contains(point) else { continue }
+      problems.append(
+        "the disk at \(point) is not mounted, and earlier backups have its files; \(Self.adviceForMissing)")
+    }
+  }
+
   /// Drops the roots that lie in another, and completes the others.
-  private mutating func mergeNestedRoots() {
+  private mutating func mergeNestedRoots(_ mounts: MountTable) {
     let paths = roots.map(\.path)
     roots.removeAll { root in paths.contains { $0 != root.path && root.path.lies(in: $0) } }
     roots.sort { $0.path < $1.path }
     for index in roots.indices {
       let path = roots[index].path
+      roots[index].isOnNetworkFileSystem = mounts.isNetworkFileSystem(roots[index].device)
       roots[index].excluded = Set(excluded.filter { $0.lies(in: path) }).sorted()
       roots[index].writableAncestor = writable.filter { $0 != path && path.lies(in: $0) }.min { $0.count < $1.count }
     }
   }
 
-  private mutating func noteIfLeftOut(_ written: WrittenHostPath) {
+  private mutating func noteIfLeftOut(_ written: MountedHostPath) {
     guard !isExcluded(written.path), let real = HostPath(at: written.path)?.real, !isExcluded(real),
       Self.statusOfData(at: real) != nil, !roots.contains(where: { real.lies(in: $0.path) })
     else { return }

@@ -47,18 +47,22 @@ struct NodeBackups: Sendable {
         .failedPrecondition, "the disk of the state directory is full, and a backup needs room for its copies")
     }
     report("opening the repository")
+    let installation = try await repository.installation()
     let usedMarker = try repository.markerPath("used-by-" + plan)
     let snapshots = try await repository.openForWriting(creates: request.creates && !Files.exists(usedMarker))
     if !Files.exists(usedMarker) { try Files.replace(usedMarker, with: [], durable: false) }
     let run = Snapshot.Run(number: (snapshots.last?.run.number ?? 0) + 1, id: request.run)
-    let earlier = snapshots.filter { $0.plan == plan && $0.host == repository.host }
+    // The backups of an earlier node with this name may be all that is left of its data, so they never expire.
+    let earlier = snapshots.filter { $0.plan == plan && $0.host == repository.host && $0.installation == installation }
     let lastComplete = earlier.last { $0.role == .complete }?.run
     let previous = earlier.filter { $0.run == lastComplete }
-    let hostPaths = try await selectHostPaths(request, spec, repository, previous: previous)
+    let hostPaths = try await selectHostPaths(request, spec, repository)
     let maintenance = RepositoryMaintenance(repository, lockTimeout: Self.maintenanceLockTimeout, report: report)
     var capture = Capture(
       layout, repository, pauseLimit: spec.pauseLimit,
-      arguments: { ["--host=" + repository.host, "--tag=" + Snapshot.tags(plan: plan, run: run, $0)] },
+      arguments: {
+        ["--host=" + repository.host, "--tag=" + Snapshot.tags(plan: plan, installation: installation, run: run, $0)]
+      },
       onProgress: report)
     do {
       try await capture.run(hostPaths, previous: previous, problems: request.problems)
@@ -96,17 +100,21 @@ struct NodeBackups: Sendable {
     return result
   }
 
-  private func selectHostPaths(
-    _ request: BackUpRequest, _ spec: BackupSpec, _ repository: NodeRepository, previous: [Snapshot]
-  ) async throws -> HostPathSelection {
-    guard !request.hostPaths.isEmpty || !spec.included.isEmpty else { return HostPathSelection() }
-    let previousPaths = previous.filter { $0.role == .host }.flatMap(\.paths)
-    return try await Cancellation.onThread { _ in
+  /// Selects the host paths, and records them for the next run.
+  private func selectHostPaths(_ request: BackUpRequest, _ spec: BackupSpec, _ repository: NodeRepository) async throws
+    -> HostPathSelection
+  {
+    let plan = request.repository.plan
+    let recorded = try EarlierHostPaths(of: plan, repository)
+    let selection = try await Cancellation.onThread { _ in
+      let earlier = request.acceptsMissing ? recorded.withoutMissing() : recorded
       // On a worker, the Backup's repository is the folder around its own.
       let repositories = [repository.restic.localFolder, RepositoryLocation(spec.repository)?.localFolder]
       let reserved = try layout.ownFolders() + repositories.compactMap(\.self).map(Files.resolved)
-      return HostPathSelection(
-        written: request.hostPaths, spec, reserved: reserved, previous: previousPaths, layout.context.userFolders)
+      return try HostPathSelection(
+        mounted: request.hostPaths, spec, reserved: reserved, earlier: earlier, layout.context.userFolders)
     }
+    if selection.record != recorded { try selection.record.save(of: plan, repository) }
+    return selection
   }
 }

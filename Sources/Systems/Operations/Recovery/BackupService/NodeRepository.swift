@@ -4,6 +4,7 @@ import Bytes
 import Crypto
 import Glibc
 import Model
+import Store
 import System
 
 /// Locks by name, which the backups and restores of one node share.
@@ -126,10 +127,26 @@ struct NodeRepository: Sendable {
     }
   }
 
-  /// Returns the path of an empty file that records a fact about the repository. These files are backed up too.
-  func markerPath(_ fact: String) throws -> String {
-    let folder = layout.state + "/repositories"
+  /// Returns the path of a file that records a fact about the repository. These files are backed up too.
+  func markerPath(_ fact: String) throws -> String { try "\(markerFolder())/\(digest)-\(fact)" }
+
+  /// Returns the ``Snapshot/installation`` of this node, which is chosen before its first backup.
+  func installation() async throws -> String {
+    let folder = try markerFolder()
+    let file = folder + "/installation"
+    try await locks.acquire([file])
+    defer { locks.release([file]) }
+    if !Files.exists(file) {
+      let hasOlderBackups = try Files.names(in: folder).contains { $0.contains("-used-by-") }
+      let id = hasOlderBackups ? "" : StoreOptions.randomUID()
+      try Files.replace(file, with: Array(id.utf8), durable: true)
+    }
+    return try Files.text(file)
+  }
+
+  private func markerFolder() throws -> String {
+    let folder = "\(layout.state)/\(StateRestore.repositoriesFolder)"
     try Files.makeDirectories(folder, mode: 0o700)
-    return "\(folder)/\(digest)-\(fact)"
+    return folder
   }
 }

@@ -38,15 +38,11 @@ final class NodeRestores: Sendable {
   }
 
   /// Returns whether the requested backup has the item.
-  func has(_ request: FetchRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> Bool {
+  func find(_ request: FetchRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> ItemPresence {
     let repository = try NodeRepository(request.repository, layout, locks, report: report)
-    let snapshots = try await repository.snapshotsOfNode()
-    guard snapshots.contains(where: { $0.hasManifest && $0.run.id == request.run ?? $0.run.id }) else { return false }
-    let manifest = try await Download(repository.restic, run: request.run, among: snapshots, into: "").manifest
-    switch request.item {
-    case .resource(let key, _): return manifest.resources.contains { $0.resource.key == key }
-    case .hostPath(let path, _): return manifest.hostPath(holding: path) != nil
-    }
+    let search = BackupSearch(request, repository.restic, try await repository.snapshotsOfNode())
+    guard let found = try await search.backupWithItem(into: "") else { return .absent }
+    return found.isOfPredecessor ? .inBackupOfPredecessor : .inRequestedBackup
   }
 
   /// Downloads an item into an empty folder. The folder beside it with the suffix `.download` is used meanwhile.
@@ -57,9 +53,14 @@ final class NodeRestores: Sendable {
   {
     let repository = try NodeRepository(request.repository, layout, locks, report: report)
     return try await repository.exclusively(for: .pruning) {
-      let snapshots = try await repository.snapshotsOfNode()
-      let download = try await Download(
-        repository.restic, run: request.run, among: snapshots, into: output + ".download")
+      let search = BackupSearch(request, repository.restic, try await repository.snapshotsOfNode())
+      guard let (download, isOfPredecessor) = try await search.backupWithItem(into: output + ".download") else {
+        throw try await search.errorForAbsence()
+      }
+      if isOfPredecessor {
+        let snapshot = download.snapshot
+        report(Restic.warningPrefix + "using backup \(snapshot.run.id) of an earlier node named \(snapshot.host)")
+      }
       switch request.item {
       case .resource(let key, _): return try await Self.fetch(key, from: download, into: output, report)
       case .hostPath(let path, _):

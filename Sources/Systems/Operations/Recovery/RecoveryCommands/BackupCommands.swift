@@ -54,10 +54,13 @@ enum BackupCommands {
   private static let run = Command(
     "run", "Back up all nodes now",
     discussion: "The backup continues if this command is interrupted. `aether backup cancel` ends it.",
-    options: [.json],
+    options: [
+      .flag("accept-missing", nil, "Give up host directories and disks that only earlier backups have"), .json,
+    ],
     operands: [nameOperand]
   ) { arguments in
-    let run = V1.BackupRun(try await postShowingProgress(path(arguments, "runs"), APIClient(arguments)))
+    let query = arguments.flag("accept-missing") ? "?acceptMissing=true" : ""
+    let run = V1.BackupRun(try await postShowingProgress(path(arguments, "runs") + query, APIClient(arguments)))
     for text in run.warnings + run.problems { Output.error(Readable.whole(text)) }
     let text =
       "backup \(run.id) completed: \(Readable.bytes(run.addedBytes)) of new data, longest pause \(run.pauseMilliseconds) ms\n"

@@ -39,6 +39,7 @@ def start_shop(node):
     node.start()
     import_box(node, "one")
     node.sh("mkdir -p shop/{postgres,config} media; chmod 750 shop; echo '{}' >shop/state.json; touch media/film")
+    node.sh("echo port >shop/config/db.conf")
     write(node.folder + "/shop/compose.yaml", COMPOSE)
     node.sh("cd shop; aether compose up -d")
     node.sh("aether exec shop-db -- sh -c 'mkdir /data/base; echo rows >/data/base/table; chown -R 70:70 /data'")
@@ -78,6 +79,67 @@ def a_project_is_saved_and_the_rest_is_named(node):
     assert f"{folder}/media exists and was NOT changed" in printed, printed
     same(node.sh(DIGEST.format("shop/postgres")), expected)
     same(node.sh("stat -c %a shop; cat shop/state.json media/film; ls media.restored-*"), "750\n{}\nnewer\nfilm")
+    same(node.sh("cat shop/config/db.conf"), "port")
+
+
+@scenario
+def a_project_that_is_down_stays_in_the_backups(node):
+    start_shop(node)
+    postgres = node.folder + "/shop/postgres"
+    declare_backup(node, keep={"last": 2}, exclude=[node.folder + "/media", "/srv/*/cache", "node/w9"])
+    warnings = node.result(RUN).stderr
+    assert "/srv/*/cache of spec.exclude excludes nothing" in warnings and "node/w9" in warnings, warnings
+    node.sh("cd shop; aether compose down")
+    for _ in range(2):
+        assert f"{postgres} is still saved" in node.result(RUN).stderr
+    node.refuses(f"{RESTORE} $PWD/shop --as $PWD/copy", f"only {node.folder}/shop/config, {postgres}")
+    node.sh(f"{RESTORE} {postgres} --as $PWD/copy; rm -r {postgres}")
+    same(node.sh("cat copy/base/table"), "rows")
+    last = last_run(node)["id"]
+    assert f"{postgres} is gone" in node.result(RUN).stderr
+    node.refuses(f"{RESTORE} {postgres}", "try --from " + last)
+    assert postgres not in node.result(RUN).stderr
+
+
+@scenario
+def a_disk_that_is_not_mounted_lets_no_backup_expire(node):
+    node.sh("mkdir disk; mount -t tmpfs none disk; mkdir disk/db; echo rows >disk/db/table")
+    try:
+        node.start()
+        declare_backup(node, include=[node.folder + "/disk/db"], keep={"last": 1})
+        node.sh(RUN)
+        first = last_run(node)["id"]
+        # The database has found no files, and has initialised itself again.
+        node.sh("umount disk; mkdir disk/db; touch disk/db/table")
+        for _ in range(2):
+            node.refuses(RUN, f"the disk at {node.folder}/disk is not mounted")
+        node.sh(f"{RESTORE} $PWD/disk/db --as $PWD/copy --from {first}")
+        same(node.sh("cat copy/table"), "rows")
+        node.sh(f"{RUN} --accept-missing; {RUN}; mount -t tmpfs none disk; mkdir disk/db; {RUN}")
+
+        # A restored host has disks of its own.
+        shut_down(node)
+        node.sh("umount disk; rm -r state disk; aetherd restore --root state repository")
+        node.start()
+        node.sh(RUN)
+    finally:
+        node.result("umount -l disk")
+
+
+@scenario
+def a_restore_after_a_rehearsal_has_the_files_of_the_backup(node):
+    start_shop(node)
+    node.sh(RUN)
+    shut_down(node)
+    node.sh("rm -r state shop; aetherd restore --root state repository --rehearse")
+    node.start()
+    # The service has no restart policy.
+    until(lambda: node.succeeds("aether exec shop-db -- sh -c 'echo test >/data/base/table'"))
+    shut_down(node)
+    assert "the files of the rehearsal are in" in node.sh("aetherd restore --root state repository --replace")
+    node.start()
+    until(lambda: node.result("aether exec shop-db -- cat /data/base/table").stdout == "rows\n")
+    same(node.sh("cat shop/postgres.rehearsed/base/table"), "test")
 
 
 @scenario

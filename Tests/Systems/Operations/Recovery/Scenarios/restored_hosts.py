@@ -171,4 +171,25 @@ def any_data_goes_onto_any_node(cluster):
     leader.sh(f"{RUN}; aether backup verify all")
 
 
+@clustered(workers=1)
+def a_new_node_with_an_old_name_keeps_the_old_backups(cluster):
+    leader = cluster.leader
+    leader.apply("Volume", "data", wait=None, placement={"node": "w1"})
+    leader.sh("aether run --rm -v data:/srv -- touch /srv/rows")
+    declare_backup(leader, keep={"last": 1})
+    leader.sh(RUN)
+    shut_down(cluster["w1"])
+    cluster.wait_connected("w1", False)
+    leader.sh("aether node remove w1 --force; aether delete volume data --purge")
+    replacement = cluster.machine("replacement")
+    replacement.start()
+    replacement.sh("aether node join - --name w1", leader.sh("aether node token"))
+    cluster.wait_connected("w1")
+    leader.sh(f"{RUN}; {RUN}")
+    runs = json.loads(leader.sh("aether backup list all -o json"))["items"]
+    same([run["node"] for run in runs].count("w1"), 2)
+    assert "of an earlier node named w1" in leader.result(f"{RESTORE} volume/data").stderr
+    same(leader.sh("aether run --rm -v data:/srv -- ls /srv"), "rows")
+
+
 main()

@@ -23,6 +23,7 @@ enum DeploymentKind {
     definition.replacesReplicas = DeploymentTemplate.replacesReplicas
     definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
     definition.writtenHostPaths = DeploymentTemplate.writtenHostPaths
+    definition.readHostPaths = DeploymentTemplate.readHostPaths
     definition.resolveReferences = DeploymentTemplate.resolveReferences
     return definition
   }()

@@ -112,6 +112,11 @@ extension ReplicaTemplate {
     parts(of: resource).compactMap(\.cell).flatMap(CellKind.writtenHostPaths)
   }
 
+  /// Returns the paths of the node that the replicas mount read-only.
+  @Sendable static func readHostPaths(_ resource: Resource) -> [String] {
+    parts(of: resource).compactMap(\.cell).flatMap(CellKind.readHostPaths)
+  }
+
   /// Returns the permissions that the replicas need on other resources, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
     let template = Self(resource.spec)
