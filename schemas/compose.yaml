@@ -95,7 +95,7 @@ components:
       additionalProperties: false
       required: [action]
       properties:
-        action: {type: string, enum: [up, create, start, stop, restart, down], description: "create is like up, but starts nothing. It has no plan."}
+        action: {type: string, enum: [up, create, start, stop, restart, down, undo], description: "create is like up, but starts nothing. undo returns to an earlier revision. Neither has a plan."}
         name: {type: string, maxLength: 253, description: "The project. With up, it defaults to the name in the file."}
         files:
           type: array
@@ -123,6 +123,11 @@ components:
         recreate: {type: string, enum: [changed, always, never], default: changed, description: "With up: which of the named services get new containers"}
         recreateDependencies: {type: boolean, description: "With up: the dependencies of the named services get new containers"}
         renewVolumes: {type: boolean, description: "With up: start with empty anonymous volumes, and keep copies of the old ones"}
+        rollback: {type: boolean, description: "With up: if the run fails, return the project to what it was before, and with saveData its data too"}
+        saveData: {type: boolean, description: "With up: first copy all data that the services can write to into the trash, at one moment"}
+        except: {type: array, items: {type: string}, description: "With saveData: the volumes and host paths to leave out"}
+        revision: {type: integer, minimum: 1, description: "With undo: the revision to return to. Default: the last complete one before"}
+        data: {type: boolean, description: "With undo: also return to the data that was saved at the end of that revision"}
         scale: {type: object, additionalProperties: {type: integer, minimum: 0, maximum: 65535}, description: "With up: numbers of replicas by service"}
         wait: {type: boolean, description: "With up and start: end when the services are healthy, not when they have started"}
         timeoutSeconds: {type: integer, minimum: 0, description: "With up and start: the time that starting may take. A run ends after 24 hours in any case."}
@@ -207,6 +212,47 @@ components:
         tenure: {type: string}
         changedPods: {type: array, items: {type: string}, description: "The pods that up changes, once that is decided"}
         resources: {type: array, items: {$ref: "#/components/schemas/Reference"}, description: "With down of named services: what they use"}
+        revision: {type: integer, description: "The revision that the run deploys, once it has begun"}
+        earlierRevision: {type: integer, description: "The revision that an undo or a rollback returns to"}
+        failure: {$ref: "#/components/schemas/ComposeFailure"}
+    ProjectRevision:
+      type: object
+      required: [revision, createdAt, cause, outcome]
+      description: "What one deployment has made of a project"
+      properties:
+        revision: {type: integer}
+        createdAt: {type: string, format: date-time}
+        author: {type: string}
+        cause: {type: string}
+        outcome: {type: string, enum: [deploying, complete, failed]}
+        restores: {type: integer, description: "The earlier revision that this one has returned to"}
+        images: {type: object, additionalProperties: {type: string}, description: "The image of each service, as NAME@DIGEST"}
+        sources: {type: array, items: {type: object}, description: "The project's spec.sources"}
+        snapshot: {$ref: "#/components/schemas/ProjectSnapshot"}
+        data: {$ref: "#/components/schemas/ProjectData"}
+    ProjectSnapshot:
+      type: object
+      required: [secrets, digest]
+      description: "Where the resources are kept as they were at the end of a revision. Only with it can a project return there."
+      properties:
+        secrets: {type: array, items: {type: string}}
+        digest: {type: string}
+    ProjectData:
+      type: object
+      required: [savedAt, copies]
+      description: "The data that was saved at the end of a revision, and has not been restored yet"
+      properties:
+        savedAt: {type: string, format: date-time}
+        copies:
+          type: array
+          items:
+            type: object
+            required: [id, kind, name]
+            properties:
+              id: {type: string, description: "The item in the trash"}
+              kind: {type: string}
+              name: {type: string}
+              node: {type: string}
     ProjectResourceStatus:
       description: "Phases: Deploying, Starting, Stopping, Restarting, Removing, Ready, Failed, Stopped"
       allOf:
@@ -214,6 +260,7 @@ components:
         - type: object
           properties:
             runs: {type: array, items: {$ref: "#/components/schemas/ProjectRun"}, description: "The runs in progress and the latest others, oldest first"}
+            history: {type: array, items: {$ref: "#/components/schemas/ProjectRevision"}, description: "The latest revisions, oldest first"}
             outdatedPods: {type: object, additionalProperties: {type: string}, description: "Pods that must be replaced while they are at this UID/REVISION"}
     ComposePlan:
       type: object

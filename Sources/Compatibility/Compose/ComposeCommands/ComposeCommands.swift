@@ -34,7 +34,8 @@ public enum ComposeCommands {
   private static let subcommands: [Command] = [
     UpCommand.command, DownCommand.command, ContainerList.command, ServiceLogs.command, ExecCommands.exec,
     ExecCommands.run, ServiceCommands.stop, ServiceCommands.start, ServiceCommands.restart, ServiceCommands.kill,
-    ServiceCommands.wait, UpCommand.create, UpCommand.scale, RemoveCommand.command, ProjectWatch.command,
+    ServiceCommands.wait, RevisionCommands.history, RevisionCommands.undo, UpCommand.create, UpCommand.scale,
+    RemoveCommand.command, ProjectWatch.command,
     ServiceCopy.command, Inspection.port, ProcessTable.command, Inspection.images, Inspection.projects,
     FileCommands.pull, FileCommands.build, FileCommands.config, FileCommands.convert, Inspection.version,
   ]

@@ -49,7 +49,13 @@ struct Deployment: Sendable {
     request.renewVolumes = arguments.flag("renew-anon-volumes")
     if arguments.flag("force-recreate") { request.recreate = .always }
     if arguments.flag("no-recreate") { request.recreate = .never }
-    if arguments.flag("wait") { request.wait = true }
+    if arguments.flag("wait") || arguments.flag("rollback") { request.wait = true }
+    if arguments.flag("rollback") { request.rollback = true }
+    if arguments.flag("save-data") { request.saveData = true }
+    if arguments.isGiven("except") {
+      guard arguments.flag("save-data") else { throw UsageError("--except needs --save-data", path: arguments.path) }
+      request.except = arguments.all("except").map(project.resolveData)
+    }
     request.graceSeconds = try arguments.graceSeconds()
     request.timeoutSeconds = try arguments.seconds("wait-timeout")
   }
@@ -57,7 +63,8 @@ struct Deployment: Sendable {
   /// Returns the deployment of one service without its dependencies, and without the options that apply only once.
   func limited(to service: String) -> Deployment {
     var limited = self
-    limited.request = request.without(.recreate, .recreateDependencies, .renewVolumes, .removeOrphans)
+    limited.request = request.without(
+      .recreate, .recreateDependencies, .renewVolumes, .removeOrphans, .saveData, .except)
     limited.request.services = [service]
     limited.request.noDependencies = true
     return limited
@@ -87,5 +94,13 @@ struct Deployment: Sendable {
       willSubmit()
       return try await application.submit(request)
     }
+  }
+}
+
+extension Project {
+  /// Returns the name of a volume's resource, or the absolute form of a path, given either as a Compose file writes it.
+  fileprivate func resolveData(_ text: String) -> String {
+    if text.hasPrefix("/") || text.hasPrefix(".") { return Paths.resolved(text, in: directory) }
+    return declarations["volumes"]?[text]?["name"]?.text.map(Names.resource) ?? text
   }
 }

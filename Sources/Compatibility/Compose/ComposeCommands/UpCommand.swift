@@ -35,6 +35,9 @@ enum UpCommand {
     .flag("no-start", nil, "Create the services without starting them"), noDependencies,
     .flag("always-recreate-deps", nil, "Recreate the dependencies of the named services"),
     .flag("renew-anon-volumes", "V", "Recreate the containers with empty anonymous volumes; the old data is kept"),
+    .flag("rollback", nil, "If a service fails or is not healthy, return the project to what it was; implies --wait"),
+    .flag("save-data", nil, "First save all data at one moment, so that undo --data can bring it back"),
+    .value("except", nil, "VOLUME|PATH", "With --save-data: leave this out", isRepeatable: true),
     ComposeCommands.timeout,
   ]
 
@@ -44,11 +47,15 @@ enum UpCommand {
       "Without -d or --wait, it follows their logs until they exit, and Ctrl-C stops them. With those options, the daemon goes on deploying after Ctrl-C.",
     options: startOptions + creationOptions + Foreground.options, operands: [ComposeCommands.services]
   ) { arguments in
-    for option in Foreground.foregroundOnlyOptions { try arguments.refuse(option, with: "detach", "wait", "no-start") }
-    try arguments.refuse("no-start", with: "wait")
+    for option in Foreground.foregroundOnlyOptions {
+      try arguments.refuse(option, with: "detach", "wait", "rollback", "no-start")
+    }
+    try arguments.refuse("no-start", with: "wait", "rollback", "save-data")
     let action: V1.ComposeRequest.Action = arguments.flag("no-start") ? .create : .up
     let deployment = try Deployment(action, arguments.allOperands("SERVICE"), scales: arguments.all("scale"), arguments)
-    if ["detach", "wait", "no-start"].contains(where: arguments.flag) { return try await deployment.perform() }
+    if ["detach", "wait", "rollback", "no-start"].contains(where: arguments.flag) {
+      return try await deployment.perform()
+    }
     return try await Foreground(deployment, arguments).run()
   }
 

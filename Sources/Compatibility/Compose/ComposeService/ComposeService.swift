@@ -1,3 +1,4 @@
+import ClusterAPI
 import ComposePlanning
 import ComposeSchema
 import ComposeTranslation
@@ -143,7 +144,8 @@ public final class ComposeService: Service {
       try gateway.authorize(.apply, kind: V1.Pod.kind, .some, by: try context.caller())
       let access = SourceAccess(gateway: gateway, records: try started().runner.records)
       try await planner.up(access.source(of: body, by: context.caller()), options)
-    case .create: throw APIError.invalid("action", "is \"create\"", accepted: "up, start, stop, restart, down")
+    case .create, .undo:
+      throw APIError.invalid("action", "is \"\(body.action.rawValue)\"", accepted: "up, start, stop, restart, down")
     case .start, .restart: try await planner.start(options.services, restarts: body.action == .restart)
     case .stop: try await planner.stop(options.services)
     case .down:
@@ -179,5 +181,19 @@ public final class ComposeService: Service {
       if let process { progress.message += await api.lastLines(of: process) }
     }
     return .json(progress.json)
+  }
+}
+
+extension ComposeService: TrashRestorer {
+  public var restoredKind: String { V1.Project.kind }
+
+  /// Stores a deleted project again, and begins the run that brings back its resources.
+  public func restore(_ item: TrashItem, from node: String?, _ gateway: Gateway, by caller: Caller) async throws
+    -> Resource
+  {
+    guard item.name == item.resource.metadata.name else {
+      throw APIError.invalid("name", "is not possible for a project", accepted: "its own, \(item.resource.key.name)")
+    }
+    return try await runs(gateway).restore(item, by: caller)
   }
 }

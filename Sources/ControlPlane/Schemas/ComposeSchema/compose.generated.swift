@@ -8,7 +8,7 @@ extension V1 {
   public struct ComposeRequest: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(action: V1.ComposeRequest.Action, name: String? = nil, files: [V1.ComposeRequest.File]? = nil, variables: Members<String>? = nil, profiles: [String]? = nil, origin: V1.ComposeOrigin? = nil, source: String? = nil, services: [String]? = nil, noDependencies: Bool? = nil, onlyDependencies: Bool? = nil, removeOrphans: Bool? = nil, moved: Bool? = nil, pull: Bool? = nil, recreate: V1.ComposeRequest.Recreate? = nil, recreateDependencies: Bool? = nil, renewVolumes: Bool? = nil, scale: Members<Int64>? = nil, wait: Bool? = nil, timeoutSeconds: Int64? = nil, graceSeconds: Int64? = nil, fileServices: [String]? = nil, fileVolumes: [String]? = nil, volumes: Bool? = nil) {
+    public init(action: V1.ComposeRequest.Action, name: String? = nil, files: [V1.ComposeRequest.File]? = nil, variables: Members<String>? = nil, profiles: [String]? = nil, origin: V1.ComposeOrigin? = nil, source: String? = nil, services: [String]? = nil, noDependencies: Bool? = nil, onlyDependencies: Bool? = nil, removeOrphans: Bool? = nil, moved: Bool? = nil, pull: Bool? = nil, recreate: V1.ComposeRequest.Recreate? = nil, recreateDependencies: Bool? = nil, renewVolumes: Bool? = nil, rollback: Bool? = nil, saveData: Bool? = nil, except: [String]? = nil, revision: Int64? = nil, data: Bool? = nil, scale: Members<Int64>? = nil, wait: Bool? = nil, timeoutSeconds: Int64? = nil, graceSeconds: Int64? = nil, fileServices: [String]? = nil, fileVolumes: [String]? = nil, volumes: Bool? = nil) {
       object = [:]
       object.add("action", action)
       object.add("name", name)
@@ -26,6 +26,11 @@ extension V1 {
       object.add("recreate", recreate)
       object.add("recreateDependencies", recreateDependencies)
       object.add("renewVolumes", renewVolumes)
+      object.add("rollback", rollback)
+      object.add("saveData", saveData)
+      object.add("except", except)
+      object.add("revision", revision)
+      object.add("data", data)
       object.add("scale", scale)
       object.add("wait", wait)
       object.add("timeoutSeconds", timeoutSeconds)
@@ -34,8 +39,8 @@ extension V1 {
       object.add("fileVolumes", fileVolumes)
       object.add("volumes", volumes)
     }
-    public enum Field: String, CaseIterable, Sendable { case action, name, files, variables, profiles, origin, source, services, noDependencies, onlyDependencies, removeOrphans, moved, pull, recreate, recreateDependencies, renewVolumes, scale, wait, timeoutSeconds, graceSeconds, fileServices, fileVolumes, volumes }
-    /// create is like up, but starts nothing. It has no plan.
+    public enum Field: String, CaseIterable, Sendable { case action, name, files, variables, profiles, origin, source, services, noDependencies, onlyDependencies, removeOrphans, moved, pull, recreate, recreateDependencies, renewVolumes, rollback, saveData, except, revision, data, scale, wait, timeoutSeconds, graceSeconds, fileServices, fileVolumes, volumes }
+    /// create is like up, but starts nothing. undo returns to an earlier revision. Neither has a plan.
     public var action: V1.ComposeRequest.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
     /// The project. With up, it defaults to the name in the file.
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
@@ -66,6 +71,16 @@ extension V1 {
     public var recreateDependencies: Bool? { get { object.value("recreateDependencies") } set { object.set("recreateDependencies", newValue) } }
     /// With up: start with empty anonymous volumes, and keep copies of the old ones
     public var renewVolumes: Bool? { get { object.value("renewVolumes") } set { object.set("renewVolumes", newValue) } }
+    /// With up: if the run fails, return the project to what it was before, and with saveData its data too
+    public var rollback: Bool? { get { object.value("rollback") } set { object.set("rollback", newValue) } }
+    /// With up: first copy all data that the services can write to into the trash, at one moment
+    public var saveData: Bool? { get { object.value("saveData") } set { object.set("saveData", newValue) } }
+    /// With saveData: the volumes and host paths to leave out
+    public var except: [String] { get { object.value("except", or: nil) } set { object.set("except", newValue) } }
+    /// With undo: the revision to return to. Default: the last complete one before
+    public var revision: Int64? { get { object.value("revision") } set { object.set("revision", newValue) } }
+    /// With undo: also return to the data that was saved at the end of that revision
+    public var data: Bool? { get { object.value("data") } set { object.set("data", newValue) } }
     /// With up: numbers of replicas by service
     public var scale: Members<Int64> { get { object.value("scale", or: nil) } set { object.set("scale", newValue) } }
     /// With up and start: end when the services are healthy, not when they have started
@@ -87,6 +102,7 @@ extension V1 {
       case stop = "stop"
       case restart = "restart"
       case down = "down"
+      case undo = "undo"
     }
     public struct File: Fields {
       public var object: JSONObject
@@ -260,7 +276,7 @@ extension V1 {
   public struct ProjectPlan: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(request: V1.ComposeRequest, source: String? = nil, services: [String], roles: [String], isListed: Bool? = nil, spiffeID: String? = nil, tenure: String? = nil, changedPods: [String]? = nil, resources: [V1.Reference]? = nil) {
+    public init(request: V1.ComposeRequest, source: String? = nil, services: [String], roles: [String], isListed: Bool? = nil, spiffeID: String? = nil, tenure: String? = nil, changedPods: [String]? = nil, resources: [V1.Reference]? = nil, revision: Int64? = nil, earlierRevision: Int64? = nil, failure: V1.ComposeFailure? = nil) {
       object = [:]
       object.add("request", request)
       object.add("source", source)
@@ -271,8 +287,11 @@ extension V1 {
       object.add("tenure", tenure)
       object.add("changedPods", changedPods)
       object.add("resources", resources)
+      object.add("revision", revision)
+      object.add("earlierRevision", earlierRevision)
+      object.add("failure", failure)
     }
-    public enum Field: String, CaseIterable, Sendable { case request, source, services, roles, isListed, spiffeID, tenure, changedPods, resources }
+    public enum Field: String, CaseIterable, Sendable { case request, source, services, roles, isListed, spiffeID, tenure, changedPods, resources, revision, earlierRevision, failure }
     public var request: V1.ComposeRequest { get { object.value("request", or: nil) } set { object.set("request", newValue) } }
     public var source: String? { get { object.value("source") } set { object.set("source", newValue) } }
     /// The services that it acts on
@@ -287,6 +306,91 @@ extension V1 {
     public var changedPods: [String] { get { object.value("changedPods", or: nil) } set { object.set("changedPods", newValue) } }
     /// With down of named services: what they use
     public var resources: [V1.Reference] { get { object.value("resources", or: nil) } set { object.set("resources", newValue) } }
+    /// The revision that the run deploys, once it has begun
+    public var revision: Int64? { get { object.value("revision") } set { object.set("revision", newValue) } }
+    /// The revision that an undo or a rollback returns to
+    public var earlierRevision: Int64? { get { object.value("earlierRevision") } set { object.set("earlierRevision", newValue) } }
+    public var failure: V1.ComposeFailure? { get { object.value("failure") } set { object.set("failure", newValue) } }
+  }
+  /// What one deployment has made of a project
+  public struct ProjectRevision: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(revision: Int64, createdAt: Timestamp, author: String? = nil, cause: String, outcome: V1.ProjectRevision.Outcome, restores: Int64? = nil, images: Members<String>? = nil, sources: [JSON]? = nil, snapshot: V1.ProjectSnapshot? = nil, data: V1.ProjectData? = nil) {
+      object = [:]
+      object.add("revision", revision)
+      object.add("createdAt", createdAt)
+      object.add("author", author)
+      object.add("cause", cause)
+      object.add("outcome", outcome)
+      object.add("restores", restores)
+      object.add("images", images)
+      object.add("sources", sources)
+      object.add("snapshot", snapshot)
+      object.add("data", data)
+    }
+    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, author, cause, outcome, restores, images, sources, snapshot, data }
+    public var revision: Int64 { get { object.value("revision", or: nil) } set { object.set("revision", newValue) } }
+    public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
+    public var author: String? { get { object.value("author") } set { object.set("author", newValue) } }
+    public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
+    public var outcome: V1.ProjectRevision.Outcome { get { object.value("outcome", or: nil) } set { object.set("outcome", newValue) } }
+    /// The earlier revision that this one has returned to
+    public var restores: Int64? { get { object.value("restores") } set { object.set("restores", newValue) } }
+    /// The image of each service, as NAME@DIGEST
+    public var images: Members<String> { get { object.value("images", or: nil) } set { object.set("images", newValue) } }
+    /// The project's spec.sources
+    public var sources: [JSON] { get { object.value("sources", or: nil) } set { object.set("sources", newValue) } }
+    public var snapshot: V1.ProjectSnapshot? { get { object.value("snapshot") } set { object.set("snapshot", newValue) } }
+    public var data: V1.ProjectData? { get { object.value("data") } set { object.set("data", newValue) } }
+    public enum Outcome: String, StringEnum {
+      case deploying = "deploying"
+      case complete = "complete"
+      case failed = "failed"
+    }
+  }
+  /// Where the resources are kept as they were at the end of a revision. Only with it can a project return there.
+  public struct ProjectSnapshot: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(secrets: [String], digest: String) {
+      object = [:]
+      object.add("secrets", secrets)
+      object.add("digest", digest)
+    }
+    public enum Field: String, CaseIterable, Sendable { case secrets, digest }
+    public var secrets: [String] { get { object.value("secrets", or: nil) } set { object.set("secrets", newValue) } }
+    public var digest: String { get { object.value("digest", or: nil) } set { object.set("digest", newValue) } }
+  }
+  /// The data that was saved at the end of a revision, and has not been restored yet
+  public struct ProjectData: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(savedAt: Timestamp, copies: [V1.ProjectData.Copy]) {
+      object = [:]
+      object.add("savedAt", savedAt)
+      object.add("copies", copies)
+    }
+    public enum Field: String, CaseIterable, Sendable { case savedAt, copies }
+    public var savedAt: Timestamp { get { object.value("savedAt", or: nil) } set { object.set("savedAt", newValue) } }
+    public var copies: [V1.ProjectData.Copy] { get { object.value("copies", or: nil) } set { object.set("copies", newValue) } }
+    public struct Copy: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(id: String, kind: String, name: String, node: String? = nil) {
+        object = [:]
+        object.add("id", id)
+        object.add("kind", kind)
+        object.add("name", name)
+        object.add("node", node)
+      }
+      public enum Field: String, CaseIterable, Sendable { case id, kind, name, node }
+      /// The item in the trash
+      public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+      public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
+    }
   }
   public struct ComposePlan: Fields {
     public var object: JSONObject

@@ -50,7 +50,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Project.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, runs: [V1.ProjectRun]? = nil, outdatedPods: Members<String>? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Project.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, runs: [V1.ProjectRun]? = nil, history: [V1.ProjectRevision]? = nil, outdatedPods: Members<String>? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -64,9 +64,10 @@ extension V1 {
         object.add("kubernetes", kubernetes)
         object.add("conditions", conditions)
         object.add("runs", runs)
+        object.add("history", history)
         object.add("outdatedPods", outdatedPods)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, runs, outdatedPods }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, runs, history, outdatedPods }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -87,6 +88,8 @@ extension V1 {
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       /// The runs in progress and the latest others, oldest first
       public var runs: [V1.ProjectRun] { get { object.value("runs", or: nil) } set { object.set("runs", newValue) } }
+      /// The latest revisions, oldest first
+      public var history: [V1.ProjectRevision] { get { object.value("history", or: nil) } set { object.set("history", newValue) } }
       /// Pods that must be replaced while they are at this UID/REVISION
       public var outdatedPods: Members<String> { get { object.value("outdatedPods", or: nil) } set { object.set("outdatedPods", newValue) } }
       public struct Usage: Fields {

@@ -24,6 +24,7 @@ enum ProjectKind {
       }
     ).passive()
     definition.allowsUnderscores = true
+    definition.trashKeepsDefinition = true
     return definition
   }()
 
@@ -70,5 +71,5 @@ extension V1.Project.Status {
 
 extension V1.ProjectRun {
   /// Whether the run has ended, and has decided which services exist.
-  fileprivate var hasDeployed: Bool { state != .running && ["up", "create", "down"].contains(action) }
+  fileprivate var hasDeployed: Bool { state != .running && ["up", "create", "down", "undo"].contains(action) }
 }

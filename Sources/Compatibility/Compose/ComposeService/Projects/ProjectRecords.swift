@@ -5,8 +5,10 @@ import ComposePlanning
 import ComposeSchema
 import ComposeTranslation
 import ContainersSchema
+import Control
 import Crypto
 import Gateway
+import Logging
 import Model
 import Store
 
@@ -14,8 +16,8 @@ import Store
 final class ProjectRecords: Sendable {
   private static let sourcesMax = 16
 
-  private let gateway: Gateway
-  private let vault: SourceVault
+  let gateway: Gateway
+  let vault: SourceVault
   private let locks = KeyLocks()
 
   init(_ gateway: Gateway, _ vault: SourceVault) {
@@ -49,6 +51,9 @@ final class ProjectRecords: Sendable {
     let key = ProjectKind.key(of: loaded.name, owner: caller.user)
     return try await locks.with(key) {
       var project = try await findOrAdopt(loaded.name, owner: caller.user)
+      if project.status.history.isEmpty, try await !pods(of: loaded.name, owner: caller.user).isEmpty {
+        project.recordExistingRevision()
+      }
       var entry = StoredSource(
         id: Self.newID(), files: loaded.files.map { source.origin == nil ? source.shown($0) : $0 })
       entry.services = loaded.allServices.map(\.name)
@@ -58,7 +63,7 @@ final class ProjectRecords: Sendable {
         entry.secrets = last.secrets
         entry.digest = last.digest
       } else {
-        let saved = try await vault.save(source, of: key, by: caller)
+        let saved = try await vault.save({ source.request(.up).json }, of: key, by: caller)
         entry.secrets = saved.secrets
         entry.digest = saved.digest
       }
@@ -68,7 +73,7 @@ final class ProjectRecords: Sendable {
       stored.plan?.source = entry.id
       project.status.record(stored)
       try await write(project, by: caller)
-      try await vault.removeUnused(of: key, keeping: project.spec.sources)
+      try await vault.removeUnused(of: key, keeping: project.keptSecrets)
       return stored
     }
   }
@@ -82,16 +87,69 @@ final class ProjectRecords: Sendable {
     }
   }
 
+  /// Changes a project, and deletes the secrets that it no longer needs. No other write to it happens meanwhile.
+  func change(_ name: String, owner: String, _ edit: (inout Typed<V1.Project>) async throws -> Void) async throws {
+    let key = ProjectKind.key(of: name, owner: owner)
+    try await locks.with(key) {
+      var project = try await findOrAdopt(name, owner: owner)
+      try await edit(&project)
+      try await write(project, by: nil)
+      try await vault.removeUnused(of: key, keeping: project.keptSecrets)
+    }
+  }
+
+  /// Stores a project from the trash with its secrets, and the run that brings back its resources.
+  func restore(_ deleted: Typed<V1.Project>, secrets: [Resource], with run: V1.ProjectRun, by caller: Caller)
+    async throws -> Resource
+  {
+    let key = deleted.key
+    return try await locks.with(key) {
+      guard try await find(key) == nil, try await pods(of: deleted.spec.name, owner: key.owner).isEmpty else {
+        throw APIError(.alreadyExists, "another project is called \(deleted.spec.name); take it down first")
+      }
+      try await vault.removeUnused(of: key, keeping: [])
+      for secret in secrets { try await vault.create(secret.key.name, spec: secret.spec, of: key, by: caller) }
+      var project = try await findOrAdopt(deleted.spec.name, owner: key.owner)
+      project.spec.sources = deleted.spec.sources
+      project.status.history = deleted.status.history
+      project.status.record(run)
+      try await write(project, by: caller)
+      return try await gateway.store.get(key)
+    }
+  }
+
+  /// Puts a project that is about to be deleted into the trash, if it can be restored from there. A failure is only
+  /// logged, since removing a project is how one gets out of a full disk.
+  private func moveToTrash(_ project: Typed<V1.Project>) async {
+    guard project.status.history.last?.snapshot != nil, let trash = gateway.service((any DataTrash).self) else {
+      return
+    }
+    var item = TrashItem(project.untyped)
+    do {
+      item.parts = try await vault.secrets(of: project.key)
+      try await trash.keep(item)
+    } catch {
+      Logger("compose").warning(
+        "a deleted project is not in the trash", ["resource": .init(project.key), "error": .init(error)])
+    }
+  }
+
   /// Records a run that has ended. It forgets the files whose services the run has removed, and the whole project if
   /// nothing is left of it.
   func finish(_ run: V1.ProjectRun, of name: String, owner: String, removed: Set<String>) async throws {
     let key = ProjectKind.key(of: name, owner: owner)
     try await locks.with(key) {
       guard var project = try await find(key) else { return }
+      let before = project
+      try await updateRevision(of: &project, after: run)
+      project.status.endRevision(of: run.id, hasSucceeded: run.state == .succeeded)
       project.status.record(run)
       let inUse = Set(project.status.runs.compactMap(\.plan?.source))
       let hasRemoved = run.action == "down" && run.state == .succeeded
-      guard hasRemoved || project.spec.sources.isEmpty else { return try await write(project, by: nil) }
+      guard hasRemoved || project.spec.sources.isEmpty else {
+        try await write(project, by: nil)
+        return try await vault.removeUnused(of: key, keeping: project.keptSecrets)
+      }
       let existing = Set(try await pods(of: name, owner: owner).flatMap(Self.services))
       project.spec.sources.removeAll { source in
         !inUse.contains(source.id) && existing.isDisjoint(with: source.services)
@@ -99,13 +157,34 @@ final class ProjectRecords: Sendable {
       }
       let isBusy = project.status.runs.contains { $0.state == .running }
       if existing.isEmpty, project.spec.sources.isEmpty, !isBusy {
+        await moveToTrash(before)
         try await vault.removeUnused(of: key, keeping: [])
         _ = try await gateway.store.transaction([.delete(key)])
       } else {
         try await write(project, by: nil)
-        try await vault.removeUnused(of: key, keeping: project.spec.sources)
+        try await vault.removeUnused(of: key, keeping: project.keptSecrets)
       }
     }
+  }
+
+  /// Notes the images that a run has left with its revision. An `up` that needed no revision gives its files to the
+  /// present one.
+  private func updateRevision(of project: inout Typed<V1.Project>, after run: V1.ProjectRun) async throws {
+    let plan = project.status.runs.first { $0.id == run.id }?.plan
+    if let number = plan?.revision {
+      let images = try await images(of: project.spec.name, owner: project.key.owner)
+      project.status[revision: number]?.images = images
+    } else if plan?.source != nil, run.state == .succeeded {
+      let sources = project.spec.sources
+      let number = project.status.history.last?.revision
+      project.status[revision: number]?.storedSources = sources
+    }
+  }
+
+  /// Returns the image that each service of a project runs.
+  func images(of name: String, owner: String) async throws -> Members<String> {
+    let images = try await pods(of: name, owner: owner).flatMap(Snapshot.images)
+    return Members(sorting: Dictionary(images) { first, _ in first })
   }
 
   /// Gives a resource to each project that has only pods, as those of version 0.2.0 do.
@@ -167,13 +246,11 @@ final class ProjectRecords: Sendable {
     }
   }
 
-  private func pods(of name: String, owner: String) async throws -> [Resource] {
-    try await gateway.store.all(kind: V1.Pod.kind, owner: owner).filter {
-      $0.metadata.labels[Names.projectLabel] == name && !$0.isDeleting
-    }
+  func pods(of name: String, owner: String) async throws -> [Resource] {
+    try await gateway.store.members(V1.Pod.kind, of: name, owner: owner).filter { !$0.isDeleting }
   }
 
-  private static func services(of pod: Resource) -> [String] {
+  static func services(of pod: Resource) -> [String] {
     (pod.metadata.annotations[Names.servicesAnnotation] ?? "").split(separator: " ").map(String.init)
   }
 

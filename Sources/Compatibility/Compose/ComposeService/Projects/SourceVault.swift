@@ -10,7 +10,7 @@ import OperationsSchema
 import Secrets
 import Store
 
-/// Keeps the files and variables of projects in secrets. All of them count as confidential, since many Compose files
+/// Keeps the files, variables and snapshots of projects in secrets. All of them count as confidential, since many Compose files
 /// contain passwords. A source takes several secrets if it is too large for one.
 struct SourceVault: Sendable {
   private static let valueName = "source"
@@ -19,49 +19,71 @@ struct SourceVault: Sendable {
   let gateway: Gateway
   let keys: SecretKeys
 
-  /// Writes a source to new secrets, and returns their names and the hash of their content.
-  func save(_ source: ProjectSource, of project: ResourceKey, by caller: Caller) async throws -> (
-    secrets: [String], digest: String
-  ) {
-    let content = try await Gateway.compute { SecureRandom.bytes(Self.saltBytes) + source.request(.up).json.bytes() }
+  /// Writes a document to new secrets, and returns their names and the hash of their content.
+  ///
+  /// - Parameter caller: The user whose quota applies, if any.
+  func save(_ document: @escaping @Sendable () -> JSON, of project: ResourceKey, by caller: Caller?) async throws
+    -> V1.ProjectSnapshot
+  {
+    let content = try await Gateway.compute { SecureRandom.bytes(Self.saltBytes) + document().bytes() }
     let digest = Hex.encode(Digest.sha256(content))
     var names: [String] = []
     for start in stride(from: 0, to: content.count, by: SecretSpec.bytesMax) {
       let name = "\(folder(of: project).name)/\(digest.prefix(12))-\(names.count + 1)"
       let part = Array(content[start..<min(content.count, start + SecretSpec.bytesMax)])
-      let metadata = Metadata(name: name, owner: project.owner, annotations: [Metadata.madeBy: maker(project)])
-      let secret = Resource(
-        kind: V1.Secret.kind, metadata: metadata, spec: SecretSpec.declaring([(Self.valueName, part)]))
-      try await gateway.commit([.create(gateway.admitted(secret, previous: nil))], by: caller)
+      try await create(name, spec: SecretSpec.declaring([(Self.valueName, part)]), of: project, by: caller)
       names.append(name)
     }
-    return (names, digest)
+    return V1.ProjectSnapshot(secrets: names, digest: digest)
+  }
+
+  /// Creates one of a project's secrets.
+  func create(_ name: String, spec: JSON, of project: ResourceKey, by caller: Caller?) async throws {
+    let metadata = Metadata(name: name, owner: project.owner, annotations: [Metadata.madeBy: maker(project)])
+    let secret = try await gateway.admitted(
+      Resource(kind: V1.Secret.kind, metadata: metadata, spec: spec), previous: nil)
+    if let caller {
+      try await gateway.commit([.create(secret)], by: caller)
+    } else {
+      _ = try await gateway.store.transaction([.create(secret)])
+    }
   }
 
   /// Reads a source. It throws `failedPrecondition` if its secrets are gone or have been changed.
   func load(_ stored: StoredSource, of project: ResourceKey) async throws -> ProjectSource {
-    let unavailable = APIError(
-      .failedPrecondition, "the daemon does not have the files of project \(project.name); deploy them again")
+    guard let json = try await document(in: stored.secrets, digest: stored.digest, of: project) else {
+      throw APIError(
+        .failedPrecondition, "the daemon does not have the files of project \(project.name); deploy them again")
+    }
+    return try await Gateway.compute { try ComposeRequest(json).source }
+  }
+
+  /// Reads a document. Returns `nil` if its secrets are gone or have been changed.
+  func document(in secrets: [String], digest: String?, of project: ResourceKey) async throws -> JSON? {
     var content: [UInt8] = []
-    for name in stored.secrets {
+    for name in secrets {
       let key = V1.Secret.key(owner: project.owner, name: name)
       guard let secret = try await gateway.store.find(key),
         let part = try? SecretSpec.opened(secret.spec, of: key, by: keys)[Self.valueName]
-      else { throw unavailable }
+      else { return nil }
       content += part.exposed()
     }
-    return try await Gateway.compute { [content] in
-      guard Hex.encode(Digest.sha256(content)) == stored.digest else { throw unavailable }
-      let json = try JSON.parse(Array(content.dropFirst(Self.saltBytes)), limits: JSONLimits(sizeMax: content.count))
-      return try ComposeRequest(json).source
+    return try await Gateway.compute { [content] () -> JSON? in
+      guard Hex.encode(Digest.sha256(content)) == digest else { return .none }
+      return try JSON.parse(Array(content.dropFirst(Self.saltBytes)), limits: JSONLimits(sizeMax: content.count))
     }
   }
 
-  /// Deletes the project's secrets that none of `sources` has.
-  func removeUnused(of project: ResourceKey, keeping sources: [StoredSource]) async throws {
-    let used = Set(sources.flatMap(\.secrets))
-    for secret in try await gateway.store.all(V1.Secret.self, inside: folder(of: project))
-    where !used.contains(secret.key.name) && secret.metadata.annotations[Metadata.madeBy] == maker(project) {
+  /// Returns all secrets that the daemon keeps for a project.
+  func secrets(of project: ResourceKey) async throws -> [Resource] {
+    try await gateway.store.all(kind: V1.Secret.kind, inside: folder(of: project)).filter {
+      $0.metadata.annotations[Metadata.madeBy] == maker(project)
+    }
+  }
+
+  /// Deletes the project's secrets but those with these names.
+  func removeUnused(of project: ResourceKey, keeping used: Set<String>) async throws {
+    for secret in try await secrets(of: project) where !used.contains(secret.key.name) {
       _ = try await gateway.store.transaction([.delete(secret.key)])
     }
   }

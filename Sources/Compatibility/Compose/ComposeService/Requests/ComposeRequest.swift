@@ -46,7 +46,11 @@ struct ComposeRequest: Sendable {
     if action != .stop, action != .down {
       try Self.checkNumber(reader.optionalInteger("timeoutSeconds"), field: "timeoutSeconds", atMost: .init(UInt32.max))
     }
+    if action == .undo {
+      try Self.checkNumber(reader.optionalInteger("revision"), field: "revision", atMost: .init(UInt32.max))
+    }
     options = V1.ComposeRequest(json).without(.files, .variables, .profiles, .origin)
+    if action == .up, !options.except.isEmpty, options.saveData != true { throw .invalid("except", "needs saveData") }
     if action.deploys { try readDeployment(from: &reader) }
     try Self.refuseUnknownAndNullFields(of: json, reader)
   }
@@ -194,10 +198,11 @@ extension V1.ComposeRequest.Action {
       .noDependencies, .removeOrphans, .moved, .pull, .recreateDependencies, .renewVolumes,
     ]
     return switch self {
-    case .up: deploying + [.onlyDependencies, .wait]
+    case .up: deploying + [.onlyDependencies, .wait, .rollback, .saveData]
     case .create: deploying
     case .start, .restart: [.noDependencies, .wait]
     case .stop: []
+    case .undo: [.data]
     case .down: [.removeOrphans, .volumes]
     }
   }
@@ -205,7 +210,9 @@ extension V1.ComposeRequest.Action {
   /// The lists of names that a request with this action may have.
   fileprivate var lists: [V1.ComposeRequest.Field] {
     switch self {
-    case .up, .create: [.services]
+    case .up: [.services, .except]
+    case .create: [.services]
+    case .undo: []
     case .start, .stop, .restart: [.services, .fileServices]
     case .down: [.services, .fileServices, .fileVolumes]
     }

@@ -3,6 +3,7 @@ import ComposePlanning
 import ComposeSchema
 import ComposeTranslation
 import ContainersSchema
+import Control
 import Gateway
 import HTTP
 import HTTPServer
@@ -20,12 +21,13 @@ struct RunRoutes: Sendable {
   func submit(_ request: ComposeRequest, _ api: CallersAPI, by caller: Caller) async throws -> V1.ComposeSubmission {
     try runner.requireRoom(for: caller.user)
     if request.action.deploys { return try await deploy(request, api, by: caller) }
-    let record = V1.ProjectRun(try await plan(request.options, api, by: caller), by: caller, gateway)
+    let plan = try await (request.action == .undo ? undoPlan : plan)(request.options, api, caller)
+    let record = V1.ProjectRun(plan, by: caller, gateway)
     // A run that has been stored must begin, even if its client has gone meanwhile.
     try await shieldedFromCancellation {
       do { try await runner.records.update(api.name, owner: caller.user) { $0.record(record) } } catch {
         // Stopping and removing services is how one gets out of a full disk.
-        guard APIError(wrapping: error).code == .storageFull else { throw error }
+        guard APIError(wrapping: error).code == .storageFull, request.action != .undo else { throw error }
       }
       runner.start(Run(record, of: api.name, owner: caller.user))
     }
@@ -88,6 +90,32 @@ struct RunRoutes: Sendable {
       try gateway.authorize(.control, kind: V1.Process.kind, name: process.name, by: caller)
     }
     return V1.ProjectPlan(request: options, services: Set(targets.flatMap(\.services) + upcoming).sorted(), roles: [])
+  }
+
+  private func undoPlan(_ options: V1.ComposeRequest, _ api: CallersAPI, by caller: Caller) async throws
+    -> V1.ProjectPlan
+  {
+    try gateway.authorize(.apply, kind: V1.Pod.kind, .some, by: caller)
+    let project = try await gateway.store.get(V1.Project.self, ProjectKind.key(of: api.name, owner: caller.user))
+    let target = try project.status.revisionForUndo(options.revision, withData: options.data == true)
+    var plan = V1.ProjectPlan(request: options, services: project.allServices, roles: [])
+    plan.earlierRevision = target.revision
+    return plan
+  }
+
+  /// Stores a project from the trash, with a run that returns it to its last revision.
+  func restore(_ item: TrashItem, by caller: Caller) async throws -> Resource {
+    try runner.requireRoom(for: caller.user)
+    let project = Typed<V1.Project>(expecting: item.resource)
+    let name = project.spec.name
+    var plan = V1.ProjectPlan(request: .init(action: .undo, name: name), services: project.allServices, roles: [])
+    plan.earlierRevision = project.status.history.last?.revision
+    let record = V1.ProjectRun(plan, by: caller, gateway)
+    return try await shieldedFromCancellation {
+      let stored = try await runner.records.restore(project, secrets: item.parts, with: record, by: caller)
+      runner.start(Run(record, of: name, owner: caller.user))
+      return stored
+    }
   }
 
   // MARK: Following

@@ -9,6 +9,7 @@ import Model
 struct DownRun: Sendable {
   let plan: V1.ProjectPlan
   let api: CallersAPI
+  let history: RunHistory
 
   private var options: V1.ComposeRequest { plan.request }
 
@@ -36,6 +37,7 @@ struct DownRun: Sendable {
     let all = try await api.pods()
     let pods = all.filter(options.selects)
     let isWholeProject = options.services.isEmpty
+    if !pods.isEmpty, pods.count == all.count, plan.earlierRevision == nil { try await history.prepareTrash() }
     for pod in all where isWholeProject && !options.selects(pod) {
       api.report("pod \(pod.name) is kept: the file does not have it; --remove-orphans deletes it")
     }

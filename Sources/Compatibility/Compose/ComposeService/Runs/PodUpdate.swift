@@ -8,10 +8,13 @@ import Model
 
 /// Creates or updates one pod so that it matches the Compose file.
 struct PodUpdate: Sendable {
-  private let workload: Translation.Workload
+  /// The pod as it is to be, and the secrets and configs that it reads.
+  private let pod: V1.Manifest
+  private let values: [V1.Manifest]
+  let services: [String]
   private let api: CallersAPI
   /// The Compose files and their directory, unless they were uploaded.
-  private let origin: (files: [String], directory: String)?
+  private var origin: (files: [String], directory: String)?
   /// While the pod has this ``Pod/revisionMark``, it is replaced even if nothing has changed.
   var outdatedMark: String?
   /// Whether an existing pod takes only its number of replicas from the file.
@@ -19,14 +22,20 @@ struct PodUpdate: Sendable {
   /// The grace period in seconds for containers that are replaced. It overrides their own.
   var grace: Int64?
 
-  init(_ workload: Translation.Workload, of project: Project, _ api: CallersAPI) {
-    self.workload = workload
+  init(_ pod: V1.Manifest, values: [V1.Manifest], services: [String], _ api: CallersAPI) {
+    self.pod = pod
+    self.values = values
+    self.services = services
     self.api = api
+  }
+
+  init(_ workload: Translation.Workload, of project: Project, _ api: CallersAPI) {
+    self.init(workload.pod, values: workload.values, services: workload.services.map(\.name), api)
     origin = project.isUpload ? nil : (project.files, project.directory)
   }
 
-  var name: String { workload.name }
-  var services: [String] { workload.services.map(\.name) }
+  var name: String { pod.metadata.name }
+  private var wantedSpec: V1.Pod.Spec { V1.Pod.Spec(pod.spec) }
 
   private func currentPod() async throws -> Pod? { try await api.pod(named: name) }
 
@@ -39,8 +48,8 @@ struct PodUpdate: Sendable {
     -> [V1.ApplyResults.Result]
   {
     if keepsExisting, let before { return [try await scale(before, isStopped: isStopped, isDryRun: isDryRun)] }
-    var pod = workload.pod
-    var spec = workload.spec
+    var pod = pod
+    var spec = wantedSpec
     if let (files, directory) = origin, before?.resource.annotation(Metadata.projectFilesAnnotation) != "" {
       // An existing pod without the annotation was declared in another way, and is not changed just to add it.
       pod.metadata.annotations[Metadata.projectFilesAnnotation] = files.joined(separator: ",")
@@ -50,26 +59,27 @@ struct PodUpdate: Sendable {
     }
     spec.stopped = isStopped ? true : nil
     pod.spec = spec.json
-    return try await api.apply(workload.values + [pod], isDryRun: isDryRun)
+    return try await api.apply(values + [pod], isDryRun: isDryRun)
   }
 
   /// Sets the number of replicas and whether the pod is stopped. It does not use `apply`, which would roll out new
   /// images.
   private func scale(_ before: Pod, isStopped: Bool, isDryRun: Bool) async throws -> V1.ApplyResults.Result {
     var pod = Fetched<V1.Pod>(answer: before.resource.untyped.without(.status))
-    pod.spec[.replicas] = workload.spec[.replicas]
-    pod.spec.shareVolumes = workload.spec.shareVolumes
+    pod.spec[.replicas] = wantedSpec[.replicas]
+    pod.spec.shareVolumes = wantedSpec.shareVolumes
     pod.spec.stopped = isStopped ? true : nil
     let path = CallersAPI.path(V1.Pod.kind, name) + (isDryRun ? "?dryRun=true" : "")
     let after = V1.Resource(try await api.call("PUT", path, body: pod.untyped.json))
     return .init(action: after.spec == before.resource.spec.json ? "unchanged" : "updated", resource: after)
   }
 
-  /// Returns whether applying the file would replace the pod's cells.
-  private func wouldReplace(_ pod: Pod) async throws -> Bool {
-    let results = try await declare(over: pod, isDryRun: true)
-    return PodChange(pod, results: results, recreates: isOutdated(pod), restarts: false).replacesCells
+  /// Returns the change that ``start(restarts:rerunsCompleted:)`` would make. It throws if the daemon would refuse that.
+  func plannedChange(to pod: Pod?) async throws -> PodChange {
+    PodChange(pod, results: try await declare(over: pod, isDryRun: true), recreates: isOutdated(pod), restarts: false)
   }
+
+  private func wouldReplace(_ pod: Pod) async throws -> Bool { try await plannedChange(to: pod).replacesCells }
 
   /// Declares the pod without starting it. A pod whose cells would be replaced is deleted first, and a pod that has not
   /// changed stays as it is.
@@ -88,15 +98,26 @@ struct PodUpdate: Sendable {
     api.report("pod \(name) \(results.last?.action ?? "created")")
   }
 
+  /// Declares the pod as stopped, whether or not it runs now.
+  func declareStopped() async throws {
+    let results = try await declare(over: currentPod(), isStopped: true)
+    api.report("pod \(name) \(results.last?.action ?? "updated"), and is stopped")
+  }
+
   /// Updates the pod and starts its containers.
   ///
-  /// - Parameter restarts: Whether a dependency that restarts this pod has changed.
+  /// - Parameters:
+  ///   - restarts: Whether a dependency that restarts this pod has changed.
+  ///   - rerunsCompleted: Whether containers of an unchanged pod start again after they have completed.
   /// - Returns: Whether the pod has changed.
-  func start(restarts: Bool) async throws -> Bool {
+  func start(restarts: Bool, rerunsCompleted: Bool = true) async throws -> Bool {
     let before = try await currentPod()
     if let before, let grace, try await wouldReplace(before) { try await api.stop([before], grace: grace) }
     let results = try await declare(over: before)
-    let change = PodChange(before, results: results, recreates: isOutdated(before), restarts: restarts)
+    var change = PodChange(before, results: results, recreates: isOutdated(before), restarts: restarts)
+    if !rerunsCompleted, case .kept(let pod, let processes) = change {
+      change = .kept(pod, starting: processes.filter { $0.phase != "Completed" })
+    }
     switch change {
     case .created: api.report("pod \(name) created")
     case .updated: api.report("pod \(name) updated")

@@ -100,7 +100,7 @@ final class ProjectRunner: Sendable {
 
   /// Settles between two runs with common services, and returns whether the later one must wait for the earlier.
   private static func takeOver(from earlier: Run, by later: Run) -> Bool {
-    let takesDown: Set<ComposeRequest.Action> = [.stop, .down]
+    let takesDown: Set<ComposeRequest.Action> = [.stop, .down, .undo]
     if takesDown.contains(earlier.options.action) { return true }
     if takesDown.contains(later.options.action) {
       earlier.cancel(because: "\(later.record.action) by \(later.record.author) came first")
@@ -140,7 +140,10 @@ final class ProjectRunner: Sendable {
     case .up, .create: try await UpRun(run: run, api: api, records: records, podLocks: podLocks).perform(checked)
     case .start, .restart: try await ControlRun(run.options, api).start()
     case .stop: try await ControlRun(run.options, api).stop(run.plan.services, afterStartup: hasInterrupted)
-    case .down: try await DownRun(plan: run.plan, api: api).perform(afterStartup: hasInterrupted)
+    case .undo: try await UndoRun(run: run, api: api, records: records, podLocks: podLocks).perform()
+    case .down:
+      let history = RunHistory(run: run, api: api, records: records)
+      try await DownRun(plan: run.plan, api: api, history: history).perform(afterStartup: hasInterrupted)
     }
   }
 

@@ -25,6 +25,8 @@ struct Startup: Sendable {
   /// Since when something has been in the same kind of state, by service and condition.
   private var waits: [String: (state: String, since: ContinuousClock.Instant)] = [:]
   private var reached: Set<String> = []
+  /// Whether all steps are taken before a service that misses its goal ends the run.
+  var takesAllSteps = false
 
   /// - Parameters:
   ///   - timeout: the seconds that ``run(_:goal:)`` may take; 0 and `nil`: no limit.
@@ -58,7 +60,7 @@ struct Startup: Sendable {
         open.removeAll { $0.pod == step.pod }
         pause = .milliseconds(20)
       }
-      for goal in goals where !unstarted.contains(goal.pod) {
+      for goal in goals where takesAllSteps ? unstarted.isEmpty : !unstarted.contains(goal.pod) {
         if try await has(reached: goal, pods, for: nil) { goals.removeAll { $0 == goal } }
       }
       if !open.isEmpty || !goals.isEmpty { try await Task.sleep(for: pause) }

@@ -15,12 +15,53 @@ struct UpRun: Sendable {
   let podLocks: KeyLocks
 
   private var options: V1.ComposeRequest { run.options }
+  private var history: RunHistory { RunHistory(run: run, api: api, records: records) }
 
   /// - Parameter known: The project as it has just been checked, or `nil` if it must be loaded from the store.
   func perform(_ known: CheckedProject?) async throws {
+    var failure = run.plan.failure
+    if failure == nil {
+      do { return try await deploy(known) } catch {
+        try Task.checkCancellation()
+        failure = try await noteFailure(APIError(wrapping: error))
+      }
+    }
+    try await rollBack(after: failure ?? .empty)
+  }
+
+  /// Stores the failure for a rollback, and returns it. It throws the error if no rollback follows.
+  private func noteFailure(_ error: APIError) async throws -> V1.ComposeFailure {
+    guard options.rollback == true || options.saveData == true else { throw error }
+    let plan = try await history.plan()
+    guard plan.revision != nil else {
+      try await history.restoreSources()
+      throw error
+    }
+    guard options.rollback == true, plan.earlierRevision != nil else { throw error }
+    api.warn("\(error.message.prefix { $0 != "\n" }); rolling back")
+    let failure = V1.ComposeFailure(code: error.code.rawValue, message: error.message)
+    try await history.beginRollback(after: failure)
+    return failure
+  }
+
+  /// Returns the project to the revision before the run, and throws the failure that has caused that.
+  private func rollBack(after failure: V1.ComposeFailure) async throws {
+    var outcome = "it was rolled back"
+    do {
+      try await UndoRun(run: run, api: api, records: records, podLocks: podLocks).perform()
+      try await history.completeRevision()
+    } catch {
+      try Task.checkCancellation()
+      outcome = "its rollback has failed too (\(APIError(wrapping: error).message.prefix { $0 != "\n" }))"
+    }
+    throw APIError(APIError.Code(rawValue: failure.code) ?? .internal, "\(outcome): \(failure.message)")
+  }
+
+  private func deploy(_ known: CheckedProject?) async throws {
     let project = try await prepared(known)
     let translation = project.translation
     let workloads = translation.workloads.filter { isNamed($0) || options.noDependencies != true }
+    if options.onlyDependencies != true, run.plan.revision == nil { try await beginRevision(workloads, of: project) }
     // A resumed run must not renew or recreate a second time.
     let isFirstPass = !run.plan.has(.changedPods)
     if options.onlyDependencies != true {
@@ -48,6 +89,18 @@ struct UpRun: Sendable {
     }
     var startup = Startup(api, timeout: options.timeoutSeconds, changed: Set(run.plan.changedPods))
     try await startup.run(steps(for: workloads, updates), goal: options.wait == true ? .healthy : .started)
+  }
+
+  /// Records a new revision if the run is going to change a pod.
+  private func beginRevision(_ workloads: [Translation.Workload], of project: CheckedProject) async throws {
+    let pods = Dictionary(try await api.pods().map { ($0.name, $0) }) { $1 }
+    let results = workloads.map { project.dryRun.workloads[$0.name] ?? [] }
+    let changesPod = zip(workloads, results).contains { workload, results in
+      if case .kept = PodChange(pods[workload.name], results: results, restarts: false) { false } else { true }
+    }
+    let hasOrphans = pods.values.flatMap(\.services).contains { project.translation.project.service($0) == nil }
+    guard changesPod || (hasOrphans && options.removeOrphans == true) || options.saveData == true else { return }
+    try await history.beginUpdate(to: results.compactMap(\.last?.resource).map { try Resource(json: $0.json) })
   }
 
   /// Returns the checked project, after pulling the images that it lacks.
@@ -108,13 +161,11 @@ struct UpRun: Sendable {
       options.recreate == .always || options.renewVolumes == true || options.recreateDependencies == true
     let restartsDependents = workloads.contains { $0.dependencies.contains(where: \.restarts) }
     guard outdated != known || (isFirstPass && (hasOneTimeOptions || restartsDependents)) else { return outdated }
-    var record = run.record
-    record.plan?.changedPods = changed.sorted()
     try await records.update(run.project, owner: run.owner) { status in
       // Another run may have added marks meanwhile.
       let added = status.outdatedPods.dictionary.filter { known[$0.key] != $0.value }
       status.outdatedPods = Members(sorting: outdated.merging(added) { own, _ in own })
-      status.record(record)
+      status.changePlan(of: run.record.id) { $0.changedPods = changed.sorted() }
     }
     return outdated
   }

@@ -52,7 +52,7 @@ public struct Changes: Sendable {
     return String(validating: path.withName { FileTree.target(of: $0, in: folder) } ?? [], as: UTF8.self) == nil
   }
 
-  private func counts(_ path: TreePath) -> Bool { !skipped.contains(path) && path == onlyFile ?? path }
+  func counts(_ path: TreePath) -> Bool { !skipped.contains(path) && path == onlyFile ?? path }
 
   /// Walks the folder without copying anything.
   ///

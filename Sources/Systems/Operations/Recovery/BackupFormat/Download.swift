@@ -190,64 +190,12 @@ public struct Download: Sendable {
     let base = baseRoot + part.source
     let hasBase = try Self.hasFolder(part.source, below: baseRoot)
     guard let name = part.changes else { return try Files.rename(base, to: target) }
-    try unpack("\(staging)/\(name).tar", into: target)
-    let tree = try FileTree(target)
-    let unchanged = hasBase ? try FileTree(base) : nil
-    try Self.forEachRecord(in: "\(staging)/\(name).list") { record in
-      let sharedArchive = String(decoding: record.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
-      guard let path = TreePath(Array(record.dropFirst(sharedArchive.utf8.count))) else {
-        throw APIError(.internal, "\(name).list is damaged")
-      }
-      guard path.isWithin(wanted) else { return }
-      let parent = try tree.open(path.parent)
-      var status = stat()
-      fstat(parent.raw, &status)
-      var result: Int32 = -1
-      if !sharedArchive.isEmpty {
-        let shared = "\(staging)/\(sharedArchive).unpacked"
-        if !Files.exists(shared) { try unpack("\(staging)/\(sharedArchive)", into: shared) }
-        result = path.withName { linkat(AT_FDCWD, shared + "/file", parent.raw, $0, 0) }
-      } else if let unchanged {
-        let source = try unchanged.open(path.parent)
-        result = path.withName { renameat(source.raw, $0, parent.raw, $0) }
-      }
-      guard result == 0 else { throw SystemError("restore", "\(part.path)/\(path)", errno: errno) }
-      futimens(parent.raw, [status.st_atim, status.st_mtim])
-    }
-    if hasBase { try Files.removeTree(base) }
-  }
-
-  /// Unpacks an archive into `target`, then removes the archive.
-  private func unpack(_ archive: String, into target: String) throws {
-    try Files.makeDirectories(target, mode: 0o700)
-    let file = try FileDescriptor.open(archive).release()
-    defer { close(file) }
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 20, alignment: 1)
-    defer { buffer.deallocate() }
-    let reader = try TarReader {
-      let count = read(file, buffer.baseAddress, buffer.count)
-      return count <= 0 ? nil : UnsafeRawBufferPointer(rebasing: buffer[..<count])
-    }
-    try Self.unpack(reader, into: target)
-    unlink(archive)
+    try Changes.assemble(name, in: staging, base: hasBase ? base : nil, at: target, only: wanted)
   }
 
   /// Unpacks an archive of a backup's files, with their owners, modes and attributes. It blocks.
   public static func unpack(_ archive: TarReader, into target: String) throws {
     try Extraction(into: target, isExact: true, overlayMarks: ["opaque", "redirect", "metacopy"]).unpack(archive)
-  }
-
-  /// Calls `body` with each record of a file whose records end with a zero byte.
-  private static func forEachRecord(in path: String, _ body: ([UInt8]) throws -> Void) throws {
-    guard let file = fopen(path, "re") else { throw SystemError("open", path, errno: errno) }
-    defer { fclose(file) }
-    var record: UnsafeMutablePointer<CChar>?
-    var capacity = 0
-    defer { free(record) }
-    while case let count = getdelim(&record, &capacity, 0, file), count > 0 {
-      try body(Array(UnsafeRawBufferPointer(start: record, count: count - 1)))
-    }
-    guard ferror(file) == 0 else { throw SystemError("read", path, errno: errno) }
   }
 }
 

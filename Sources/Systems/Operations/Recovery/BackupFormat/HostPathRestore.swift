@@ -28,12 +28,13 @@ public final class HostPathRestore: Sendable {
   /// - Parameters:
   ///   - writable: The host paths that running workloads can write to.
   ///   - reserved: The daemon's own folders, in which the target must not be.
-  public init(target path: String, writable: [String], reserved: [String]) throws {
+  ///   - mustBeVacant: Whether to refuse a target that has files now. It must have none at ``commit()`` in any case.
+  public init(target path: String, writable: [String], reserved: [String], mustBeVacant: Bool = true) throws {
     target = try Self.resolve(path, writable: writable)
     if let folder = reserved.first(where: target.absolute.lies) {
       throw APIError(.failedPrecondition, "\(path) is in \(folder), which belongs to the daemon")
     }
-    guard Self.isVacant(target.absolute) else {
+    guard !mustBeVacant || Self.isVacant(target.absolute) else {
       throw APIError(.alreadyExists, "\(path) exists and is not an empty directory; move it away, or use --as PATH")
     }
     workParent = try Self.workParent(for: target, writable: writable)
@@ -59,8 +60,11 @@ public final class HostPathRestore: Sendable {
     var status = stat()
     guard lstat(path, &status) == 0 else { return errno == ENOENT }
     guard status.st_mode & S_IFMT == S_IFDIR, let names = try? Files.names(in: path) else { return false }
-    return names.allSatisfy { $0 == "lost+found" || $0.hasPrefix(workPrefix) }
+    return names.allSatisfy { $0 == "lost+found" || isTemporary($0) }
   }
+
+  /// Returns whether a name is that of a restore's temporary folder.
+  public static func isTemporary(_ name: String) -> Bool { name.hasPrefix(workPrefix) }
 
   /// Resolves the symbolic links in the part of a path that exists. It refuses links that others may have made.
   private static func resolve(_ path: String, writable: [String]) throws -> TreePath {

@@ -221,7 +221,7 @@ extension JSON {
   init(texts: [String: String]) { self = .object(JSONObject(texts.map { ($0.key, .string($0.value)) })) }
 
   /// The items of an array of strings, or `nil` for any other value.
-  var strings: [String]? {
+  package var strings: [String]? {
     guard let items = arrayValue else { return nil }
     let strings = items.compactMap(\.stringValue)
     return strings.count == items.count ? strings : nil

@@ -6,13 +6,15 @@ import JSON
 import Model
 import System
 
-/// The remote calls that reach ``NodeBackups`` and ``NodeRestores`` on any node.
+/// The remote calls that reach ``NodeBackups``, ``NodeRestores`` and ``NodeCopies`` on any node.
 struct BackupCalls: Sendable {
   let backUp: NodeCall
   let list: NodeCall
   let verify: NodeCall
   let find: NodeCall
   let fetch: NodeCall
+  let save: NodeCall
+  let copy: NodeCall
   let transfer: RestoreTransfer
 
   init(_ context: ServiceContext) {
@@ -28,6 +30,12 @@ struct BackupCalls: Sendable {
     list = NodeCall("backup-list") { try await restores.list(RepositoryRequest($0), $1) }
     find = NodeCall("backup-find") { try await restores.find(FetchRequest($0), $1).json }
     fetch = NodeCall("backup-fetch") { try await restores.fetch(FetchRequest($0), $1) }
+    let copies = NodeCopies(layout, locks)
+    save = NodeCall("data-save") { try await copies.take(SaveStep($0), $1) }
+    copy = NodeCall("data-copy") { request, _ in
+      try await copies.handle(CopyRequest(request))
+      return true
+    }
     transfer = RestoreTransfer(restores: restores, workFolder: layout.workFolder)
     // A daemon that was killed has left its temporary files beside restic's cache.
     for name in (try? Files.names(in: layout.workFolder)) ?? [] where name != "cache" {
@@ -35,5 +43,5 @@ struct BackupCalls: Sendable {
     }
   }
 
-  var routes: [Route] { [backUp, list, verify, find, fetch].map(\.route) + [transfer.route] }
+  var routes: [Route] { [backUp, list, verify, find, fetch, save, copy].map(\.route) + [transfer.route] }
 }

@@ -26,7 +26,7 @@ public final class BackupService: Service {
   public static let administratorKinds = [BackupSpec.kind]
   public static var contract: [UInt8] { PackageResources.backups_yaml }
 
-  private let calls: BackupCalls
+  let calls: BackupCalls
   private let state: String
   private let isRehearsal: Bool
   private let runner = Mutex<BackupRunner?>(nil)

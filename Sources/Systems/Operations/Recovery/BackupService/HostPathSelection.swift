@@ -121,7 +121,7 @@ struct HostPathSelection: Sendable {
   }
 
   /// Returns the status of a real path if it can hold data. Sockets, terminals and the like do not.
-  private static func statusOfData(at path: String) -> stat? {
+  static func statusOfData(at path: String) -> stat? {
     var status = stat()
     guard lstat(path, &status) == 0 else { return nil }
     if status.st_mode & S_IFMT == S_IFBLK { return status }

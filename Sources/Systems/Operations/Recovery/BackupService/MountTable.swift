@@ -29,6 +29,8 @@ struct MountTable: Sendable {
     }
   }
 
+  var mountPoints: [String] { mounts.map(\.point) }
+
   /// The mount points of the file systems that hold files of their own, apart from the root.
   var diskMountPoints: Set<String> {
     Set(mounts.filter { $0.point != "/" && !Self.derivedTypes.contains($0.type) }.map(\.point))

@@ -144,6 +144,23 @@ struct StateLayout: Sendable {
     return controlGroups
   }
 
+  /// Returns the cgroups of those of the cells that run on this node.
+  func controlGroups(ofCells ids: [String]) async -> [String] {
+    var controlGroups: [String] = []
+    for id in ids { if let group = await node?.controlGroup(ofCell: id) { controlGroups.append(group) } }
+    return controlGroups
+  }
+
+  /// Throws unless a real host path holds only the data of these cells.
+  func requireOwnHostPath(_ path: String, ofCells ids: [String]) async throws {
+    guard try !ownFolders().contains(where: { $0.lies(in: path) || path.lies(in: $0) }) else {
+      throw APIError(.failedPrecondition, "it has files of the daemon")
+    }
+    let others = await cells().filter { !ids.contains($0.id) }
+    guard others.contains(where: { $0.writtenPaths.contains { $0.lies(in: path) } }) else { return }
+    throw APIError(.failedPrecondition, "a workload outside the application writes there too")
+  }
+
   /// Returns the paths of the node that its cells can write to now.
   func writtenPaths() async -> [String] { Array(Set(await cells().flatMap(\.writtenPaths))) }
 }

@@ -21,13 +21,18 @@ public enum RecoveryCommands {
   static func waitAndReport(_ resource: JSON, _ client: APIClient) async throws {
     let declared = try Resource(json: resource)
     if declared.kind == "Image" { return try Output.write("image \(Readable.line(declared.metadata.name)) restored\n") }
+    if declared.kind == "HostPath" { return try Output.write("\(Readable.line(declared.metadata.name)) restored\n") }
     let kind = try await client.kind(declared.kind)
     try await Waiting.poll(.now + .seconds(120)) {
       let hasLeftTrash = !V1.Trash(try await client.call("GET", "/v1/trash")).items.contains {
         $0.id == declared.metadata.uid
       }
       let status = try await client.resource(kind.path(declared.metadata.name)).commonStatus
-      return (hasLeftTrash && status.phase != nil && status.reason != "Moving", status.message ?? "")
+      if declared.kind == "Project", status.phase == "Failed" {
+        throw APIError(.failedPrecondition, Readable.whole(status.message ?? ""))
+      }
+      let isUnderWay = status.phase == nil || status.phase == "Deploying" || status.reason == "Moving"
+      return (hasLeftTrash && !isUnderWay, status.message ?? "")
     }
     try Output.write("\(kind.singular) \(declared.metadata.name) restored\n")
   }

@@ -22,15 +22,18 @@ enum TrashCommands {
     return answer
   }
 
-  /// Returns an item as `KIND/NAME`, with the kind in lower case.
-  private static func title(_ item: V1.Trash.Item) -> String { Readable.line("\(item.kind.lowercased())/\(item.name)") }
+  /// Returns an item as `KIND/NAME`, with the kind in lower case, or as its path on the host.
+  private static func title(_ item: V1.Trash.Item) -> String {
+    Readable.line(item.kind == "HostPath" ? item.name : "\(item.kind.lowercased())/\(item.name)")
+  }
   private static func path(_ item: V1.Trash.Item) -> String { "/v1/trash/" + APIClient.segment(item.id) }
 
   /// Returns the only item with this id or `KIND/NAME`. It throws if there is none, or more than one.
   private static func find(_ operand: String, among items: [V1.Trash.Item], _ client: APIClient) async throws
     -> V1.Trash.Item
   {
-    let target = operand.hasPrefix("image/") ? nil : try await RecoveryCommands.target(operand, client)
+    let target =
+      operand.hasPrefix("image/") || operand.hasPrefix("/") ? nil : try await RecoveryCommands.target(operand, client)
     let found = items.filter {
       $0.id == operand || title($0) == operand || $0.kind == target?.kind.kind && $0.name == target?.name
     }

@@ -92,10 +92,11 @@ public actor Trash {
     context.membership.initialHolds.withLock { $0.merge(found.mapValues { _ in .trash }) { $1 } }
   }
 
-  /// Returns the service whose trash folder holds a resource's data. Images, pods and deployments use that of cells,
-  /// since they belong with the cells' writable layers.
+  /// Returns the service whose trash folder holds a resource's data. Images, host paths and definitions such as
+  /// pods use that of cells.
   private func dataOwner(of resource: Resource) -> (any DataOwner)? {
-    let belongsWithCells = resource.kind == TrashedImages.kind || isDefinition(resource)
+    let belongsWithCells =
+      [TrashedImages.kind, SavedData.hostPathKind].contains(resource.kind) || isDefinition(resource)
     return dataOwners[belongsWithCells ? V1.Cell.kind : resource.kind]
   }
 
@@ -111,6 +112,13 @@ public actor Trash {
   }
 
   // MARK: Moving data in
+
+  public var isTurnedOn: Bool { settings.keep > .zero }
+
+  /// Returns the path of a folder in which the data for ``put(_:for:)`` can be collected. The next daemon erases it.
+  public func temporaryFolder(for resource: Resource) throws -> String {
+    try folder(of: resource) + "-new" + Self.erasingSuffix
+  }
 
   /// Returns whether deleting a resource erases its data at once. It does if the trash is turned off, if the resource
   /// or its kind skips the trash, or if the resource removes itself.
@@ -215,7 +223,7 @@ public actor Trash {
     try Files.sync(directory: parent)
   }
 
-  /// Moves a folder that was downloaded from a backup into the trash, and claims the new entry. The data is restored
+  /// Moves a folder that was copied or downloaded from a backup into the trash, and claims the new entry. The data is restored
   /// from there once `resource` is declared.
   ///
   /// - Parameter source: A folder on the same file system as the data of the resource's service.
@@ -285,6 +293,15 @@ public actor Trash {
     claimDeadlines[uid] = .now + Self.claimDuration
     return entry
   }
+
+  /// Claims an entry, and returns its resource and the folder of its data.
+  public func claimData(_ uid: String) throws -> (resource: Resource, folder: String) {
+    let resource = try claim(uid).resource
+    return (resource, try folder(of: resource))
+  }
+
+  /// Returns whether the trash has an entry with its data.
+  public func has(_ uid: String) -> Bool { (try? claim(uid)) != nil }
 
   /// Gives a deleted image the name `name`, or its former names if that is `nil`, and removes its entry.
   func restoreImage(_ uid: String, as name: String?) async throws {

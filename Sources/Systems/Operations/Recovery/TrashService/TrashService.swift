@@ -115,6 +115,15 @@ public final class TrashService: Service, DataTrash, DataRetention {
       return resource
     }
     let name = name ?? entry.name ?? resource.metadata.name
+    let restorers = gateway.services.compactMap { $0 as? any TrashRestorer }
+    if let restorer = restorers.first(where: { $0.restoredKind == resource.kind }) {
+      var trashed = TrashItem(resource)
+      trashed.name = name
+      for case .resource(let part) in entry.parts { trashed.parts.append(part) }
+      let restored = try await restorer.restore(trashed, from: item.node, gateway, by: caller)
+      try await eraseCall(ItemRequest(id: item.id).json, on: item.node, gateway)
+      return restored
+    }
     if gateway.kinds[resource.kind]?.trashKeepsDefinition == true {
       return try await restoreReplicated(resource, from: item, as: name, gateway, by: caller)
     }

@@ -1,0 +1,68 @@
+import Arguments
+import Client
+import ComposePlanning
+import ComposeSchema
+import JSON
+import Model
+
+/// `aether compose history` and `undo`.
+enum RevisionCommands {
+  private static let digestLength = "sha256:".count + 12
+
+  static let history = Command("history", "List the recent revisions of the project", options: [.json]) { arguments in
+    let application = try await Scope(arguments).application
+    guard let project = try await application.list(V1.Project.self).first else {
+      throw APIError(.notFound, "there is no project \(application.name); start it with aether compose up")
+    }
+    let history = project.status.history
+    var table = Table(["REVISION", "CREATED", "AUTHOR", "CAUSE", "OUTCOME", "DATA-SAVED", "CHANGED-IMAGES"])
+    for (index, revision) in history.enumerated() {
+      let before = index > 0 ? history[index - 1].images.dictionary : [:]
+      let changed = revision.images.filter { before[$0.name] != $0.value }.map { "\($0.name)=\(shortened($0.value))" }
+      table.add([
+        "\(revision.revision)\(index == history.count - 1 ? " (current)" : "")", "\(revision.createdAt)",
+        Readable.line(revision.author ?? ""), Readable.line(revision.cause), "\(revision.outcome)",
+        revision.data.map { "\($0.savedAt)" } ?? "", Readable.whole(changed.joined(separator: ", ")),
+      ])
+    }
+    let items = history.map { $0.without(.sources, .snapshot) }
+    try Output.write(["items": items.json], arguments, or: table.text)
+    return 0
+  }
+
+  /// Returns an image with only the start of its digest.
+  private static func shortened(_ image: String) -> String {
+    guard let separator = image.lastIndex(of: "@") else { return image }
+    return "\(image[...separator])\(image[separator...].dropFirst().prefix(digestLength))"
+  }
+
+  static let undo = Command(
+    "undo", "Return the whole project to an earlier revision, with its images, settings and secrets",
+    discussion: """
+      Your local files stay as they are, so the next up deploys them again.
+      With --data, all services stop, and what they have written since up --save-data goes to the trash.
+      """,
+    options: [
+      .value("to", nil, "REVISION", "Revision to return to [default: the last complete one before]"),
+      .flag("data", nil, "Also return to the data that up --save-data has saved"), ComposeCommands.waitTimeout,
+      ComposeCommands.timeout,
+    ]
+  ) { arguments in
+    var request = V1.ComposeRequest(action: .undo)
+    if let text = arguments.value("to") {
+      guard let number = UInt32(text), number > 0 else {
+        throw UsageError("--to is \"\(text)\"; accepted: a revision such as 3", path: arguments.path)
+      }
+      request.revision = Int64(number)
+    }
+    request.data = arguments.flag("data")
+    request.graceSeconds = try arguments.graceSeconds()
+    request.timeoutSeconds = try arguments.seconds("wait-timeout")
+    let scope = try await Scope(arguments)
+    // This call refuses a project that only has a directory of the same name.
+    _ = try await scope.ownPods()
+    request.name = scope.application.name
+    try await scope.application.perform(request)
+    return 0
+  }
+}
