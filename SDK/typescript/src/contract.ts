@@ -177,6 +177,7 @@ export type AlertSpec = {
     /** Names, or prefixes followed by *, such as shop/*. */ names?: Array<string>;
     /** Label selector, such as tier=web,env!=test. */ selector?: string;
   };
+  /** Sends no notifications and no heartbeats. Problems that are still firing are sent once the field is removed. */ stopped?: boolean;
   /** Conditions that fire the alert. Only the listed rules apply. */ when?: {
     /** Fires when a resource that should be ready has not been ready for this long. For administrators, that includes an unreachable node and etcd without a quorum. */ notReady?: string | number;
     /** Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden. */ failed?: boolean;
@@ -353,6 +354,7 @@ export type BackupSpec = {
   /** Extended restic options, such as s3.region=eu-west-1. */ options?: Array<string>;
   /** Directories and files of the hosts to save. Those that a Compose project writes to below its own directory are saved anyway. */ include?: Array<string>;
   /** Directories and files of the hosts that are neither saved nor reported. node/NAME leaves out a whole node. */ exclude?: Array<string>;
+  /** Suspends the schedule. Backups can still be run and restored by hand. */ stopped?: boolean;
   /** Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only. */ schedule?: string;
   /** The time zone of the schedule, and of the days in keep. */ timeZone?: string;
   /** Retention policy for complete backups. */ keep?: {
@@ -2033,15 +2035,18 @@ export interface Schemas {
   ProjectImageAttempt: { service: string; digest: string; failure?: string };
   ProjectGitStatus: { checkedAt?: string; commit?: string; updatedAt?: string; isCurrent?: boolean; message?: string; failure?: string; rejectedCommit?: string; rejection?: string };
   ProjectUpdate: { run: string; commit?: string; images?: Array<Schemas["ProjectImageAttempt"]>; previousTags?: Record<string, string> };
-  ComposeRequest: { action: "up" | "create" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string; stored?: boolean }>; variables?: Record<string, string>; profiles?: Array<string>; origin?: Schemas["ComposeOrigin"]; source?: string; services?: Array<string>; noDependencies?: boolean; onlyDependencies?: boolean; removeOrphans?: boolean; moved?: boolean; pull?: boolean; recreate?: "changed" | "always" | "never"; recreateDependencies?: boolean; renewVolumes?: boolean; scale?: Record<string, number>; wait?: boolean; timeoutSeconds?: number; graceSeconds?: number; fileServices?: Array<string>; fileVolumes?: Array<string>; volumes?: boolean };
+  ComposeRequest: { action: "up" | "create" | "start" | "stop" | "restart" | "down" | "undo"; name?: string; files?: Array<{ path: string; text?: string; base64?: string; stored?: boolean }>; variables?: Record<string, string>; profiles?: Array<string>; origin?: Schemas["ComposeOrigin"]; source?: string; services?: Array<string>; noDependencies?: boolean; onlyDependencies?: boolean; removeOrphans?: boolean; moved?: boolean; pull?: boolean; recreate?: "changed" | "always" | "never"; recreateDependencies?: boolean; renewVolumes?: boolean; rollback?: boolean; saveData?: boolean; except?: Array<string>; revision?: number; data?: boolean; scale?: Record<string, number>; wait?: boolean; timeoutSeconds?: number; graceSeconds?: number; fileServices?: Array<string>; fileVolumes?: Array<string>; volumes?: boolean };
   ComposeOrigin: { directory: string; files?: Array<string>; envFiles?: Array<string>; projectDirectory?: string; entries?: Record<string, string>; privateFiles?: Array<string> };
   ComposeSubmission: { name: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; run?: string };
   ComposeRunEvent: { message?: string; warning?: string; activity?: string; pod?: string; state?: "succeeded" | "failed" | "cancelled"; failure?: Schemas["ComposeFailure"] };
   ComposeFailure: { code: string; message: string };
   ComposeSource: { files: Array<{ path: string; text?: string; stored?: boolean }>; variables: Array<string>; profiles: Array<string>; directory?: string };
   ProjectRun: { id: string; action: string; author: string; startedAt: string; state: "running" | "succeeded" | "failed" | "cancelled"; failure?: Schemas["ComposeFailure"]; plan?: Schemas["ProjectPlan"] };
-  ProjectPlan: { request: Schemas["ComposeRequest"]; source?: string; services: Array<string>; roles: Array<string>; isListed?: boolean; spiffeID?: string; tenure?: string; changedPods?: Array<string>; resources?: Array<Schemas["Reference"]> };
-  ProjectResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; runs?: Array<Schemas["ProjectRun"]>; imageUpdates?: Schemas["ProjectImageStatus"]; git?: Schemas["ProjectGitStatus"]; update?: Schemas["ProjectUpdate"]; outdatedPods?: Record<string, string> };
+  ProjectPlan: { request: Schemas["ComposeRequest"]; source?: string; services: Array<string>; roles: Array<string>; isListed?: boolean; spiffeID?: string; tenure?: string; changedPods?: Array<string>; resources?: Array<Schemas["Reference"]>; revision?: number; earlierRevision?: number; failure?: Schemas["ComposeFailure"] };
+  ProjectRevision: { revision: number; createdAt: string; author?: string; cause: string; outcome: "deploying" | "complete" | "failed"; restores?: number; images?: Record<string, string>; sources?: Array<Record<string, unknown>>; snapshot?: Schemas["ProjectSnapshot"]; data?: Schemas["ProjectData"] };
+  ProjectSnapshot: { secrets: Array<string>; digest: string };
+  ProjectData: { savedAt: string; copies: Array<{ id: string; kind: string; name: string; node?: string }> };
+  ProjectResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; runs?: Array<Schemas["ProjectRun"]>; history?: Array<Schemas["ProjectRevision"]>; imageUpdates?: Schemas["ProjectImageStatus"]; git?: Schemas["ProjectGitStatus"]; update?: Schemas["ProjectUpdate"]; outdatedPods?: Record<string, string> };
   ComposePlan: { name: string; set: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; orphans: Array<string>; pulls: Array<string>; results: Array<Record<string, unknown>>; steps: Array<Schemas["ComposeStep"]> };
   ComposeFinding: { severity: "error" | "warning"; message: string; file?: string; line?: number; field?: string };
   ComposeStep: { action: "apply" | "delete" | "start" | "stop" | "restart" | "wait"; resources?: Array<Manifest>; targets?: Array<Schemas["Reference"]>; seconds?: number; service?: string; condition?: string; dependent?: string; optional?: boolean };

@@ -135,7 +135,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Project.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, runs: [V1.ProjectRun]? = nil, imageUpdates: V1.ProjectImageStatus? = nil, git: V1.ProjectGitStatus? = nil, update: V1.ProjectUpdate? = nil, outdatedPods: Members<String>? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Project.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, runs: [V1.ProjectRun]? = nil, history: [V1.ProjectRevision]? = nil, imageUpdates: V1.ProjectImageStatus? = nil, git: V1.ProjectGitStatus? = nil, update: V1.ProjectUpdate? = nil, outdatedPods: Members<String>? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -149,12 +149,13 @@ extension V1 {
         object.add("kubernetes", kubernetes)
         object.add("conditions", conditions)
         object.add("runs", runs)
+        object.add("history", history)
         object.add("imageUpdates", imageUpdates)
         object.add("git", git)
         object.add("update", update)
         object.add("outdatedPods", outdatedPods)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, runs, imageUpdates, git, update, outdatedPods }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, runs, history, imageUpdates, git, update, outdatedPods }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -175,6 +176,8 @@ extension V1 {
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       /// The runs in progress and the latest others, oldest first
       public var runs: [V1.ProjectRun] { get { object.value("runs", or: nil) } set { object.set("runs", newValue) } }
+      /// The latest revisions, oldest first
+      public var history: [V1.ProjectRevision] { get { object.value("history", or: nil) } set { object.set("history", newValue) } }
       public var imageUpdates: V1.ProjectImageStatus? { get { object.value("imageUpdates") } set { object.set("imageUpdates", newValue) } }
       public var git: V1.ProjectGitStatus? { get { object.value("git") } set { object.set("git", newValue) } }
       public var update: V1.ProjectUpdate? { get { object.value("update") } set { object.set("update", newValue) } }

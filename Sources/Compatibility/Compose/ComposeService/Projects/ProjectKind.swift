@@ -26,6 +26,7 @@ enum ProjectKind {
     ).passive().stopped(by: V1.Project.Spec.Field.suspend.rawValue)
     definition.isActive = { V1.Project.Spec($0.spec).hasAutomaticUpdates }
     definition.allowsUnderscores = true
+    definition.trashKeepsDefinition = true
     return definition
   }()
 
@@ -72,5 +73,5 @@ extension V1.Project.Status {
 
 extension V1.ProjectRun {
   /// Whether the run has ended, and has decided which services exist.
-  fileprivate var hasDeployed: Bool { state != .running && ["up", "create", "down"].contains(action) }
+  fileprivate var hasDeployed: Bool { state != .running && ["up", "create", "down", "undo"].contains(action) }
 }

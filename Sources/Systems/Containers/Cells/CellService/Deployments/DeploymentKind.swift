@@ -24,6 +24,7 @@ enum DeploymentKind {
     definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
     definition.trashKeepsDefinition = true
     definition.writtenHostPaths = DeploymentTemplate.writtenHostPaths
+    definition.readHostPaths = DeploymentTemplate.readHostPaths
     definition.resolveReferences = DeploymentTemplate.resolveReferences
     return definition
   }()
