@@ -33,6 +33,8 @@ public struct KindDefinition: Sendable {
   public var finalizers: [String]
   /// Whether resources of the kind are only stored: nothing on the node has to be removed before them.
   public var isOnlyStored: Bool { finalizers.isEmpty }
+  /// Whether a service writes the status of the kind's resources, although they are only stored.
+  public var hasOwnStatus = false
   /// Whether `spec` has values that no message may contain. Errors of a schema quote what they refuse, so then
   /// `validate` alone checks `spec`.
   public var isConfidential = false

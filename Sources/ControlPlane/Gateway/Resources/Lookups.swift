@@ -33,10 +33,10 @@ extension KindRegistry {
 
   /// Returns a resource as clients read it.
   ///
-  /// Nothing reports a status for kinds that are only stored, so they are ready as soon as they are declared. Approvers
-  /// are the exception: they are pending until they report whether they can decide.
+  /// Nothing reports a status for most kinds that are only stored, so they are ready as soon as they are declared.
+  /// Approvers are pending until they report whether they can decide.
   func withImpliedStatus(_ resource: Resource) -> Resource {
-    guard let kind = self[resource.kind], kind.isOnlyStored else { return resource }
+    guard let kind = self[resource.kind], kind.isOnlyStored, !kind.hasOwnStatus else { return resource }
     var resource = resource
     if !kind.approves {
       resource.status = ["phase": "Ready", "observedGeneration": .integer(resource.metadata.generation)]

@@ -67,13 +67,14 @@ def limits(ada):
     refused(ada, aliases, "")
     refused(ada, "include: [compose.yaml]", "refers back to itself")
     refused(ada, "services:\n" + "".join(f"  s{n}: {{image: box}}\n" for n in range(129)), "more than 128 services")
-    plan(ada, "#" * (5 << 20), status=413)
+    refused(ada, "#" * (5 << 20), "longer than 4194304 bytes")
+    plan(ada, "#" * (17 << 20), status=413)
     for fields, field in [
         ({"name": "a,b=c"}, "name"),
         ({"files": [{"path": "../compose.yaml", "text": ""}]}, "files[0].path"),
         ({"files": [{"path": "/etc/compose.yaml", "text": ""}]}, "files[0].path"),
         ({"files": [{"path": "compose.yaml"}]}, "files[0]"),
-        ({"files": [{"path": str(n), "text": ""} for n in range(257)]}, "files"),
+        ({"files": [{"path": str(n), "text": ""} for n in range(1025)]}, "files"),
         ({"volumes": True}, "volumes"),
     ]:
         same(plan(ada, "", status=400, **fields)["error"]["field"], field)

@@ -24,6 +24,7 @@ enum ProjectKind {
       }
     ).passive()
     definition.allowsUnderscores = true
+    definition.hasOwnStatus = true
     return definition
   }()
 

@@ -27,7 +27,7 @@ struct SourceVault: Sendable {
     let digest = Hex.encode(Digest.sha256(content))
     var names: [String] = []
     for start in stride(from: 0, to: content.count, by: SecretSpec.bytesMax) {
-      let name = "\(folder(of: project).name)/\(digest.prefix(12))-\(names.count + 1)"
+      let name = "\(folder(of: project))/\(digest.prefix(12))-\(names.count + 1)"
       let part = Array(content[start..<min(content.count, start + SecretSpec.bytesMax)])
       let metadata = Metadata(name: name, owner: project.owner, annotations: [Metadata.madeBy: maker(project)])
       let secret = Resource(
@@ -60,16 +60,14 @@ struct SourceVault: Sendable {
   /// Deletes the project's secrets that none of `sources` has.
   func removeUnused(of project: ResourceKey, keeping sources: [StoredSource]) async throws {
     let used = Set(sources.flatMap(\.secrets))
-    for secret in try await gateway.store.all(V1.Secret.self, inside: folder(of: project))
+    for secret in try await gateway.store.all(V1.Secret.self, owner: project.owner)
     where !used.contains(secret.key.name) && secret.metadata.annotations[Metadata.madeBy] == maker(project) {
       _ = try await gateway.store.transaction([.delete(secret.key)])
     }
   }
 
-  /// Returns the key that the names of a project's secrets begin with.
-  private func folder(of project: ResourceKey) -> ResourceKey {
-    V1.Secret.key(owner: project.owner, name: SecretSpec.reservedPrefix + Names.resource(project.name))
-  }
+  /// Returns the text that the names of a project's secrets begin with.
+  private func folder(of project: ResourceKey) -> String { SecretSpec.reservedPrefix + Names.resource(project.name) }
 
   private func maker(_ project: ResourceKey) -> String { "\(ProjectKind.definition.singular)/\(project.name)" }
 }
