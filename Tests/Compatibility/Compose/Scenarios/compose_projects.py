@@ -99,13 +99,17 @@ def a_kill_at_any_moment_leaves_nothing_half_done(node):
         node.sh("rm -f up.log; touch up.log")
         client = node.spawn("aether compose up -d 2>up.log")
         lines = choices.randint(1, 5)
-        until(lambda lines=lines: read(node.folder + "/up.log").count("\n") >= lines)
+        until(lambda lines=lines: len(read(node.folder + "/up.log").splitlines()) >= lines)
         node.kill()
         client.kill()
         node.start(rate=FAST)
         node.sh("aether wait project/shop")
         same([node.sh(f"aether exec shop-{name} -- cat /run/secrets/token") for name in services], [str(version)] * 3)
     same([pod["status"]["revision"] >= 6 for pod in pods(node).values()], [True] * 3)
+    write(node.folder + "/token", "last")
+    lines = node.sh("aether compose up -d 2>&1").splitlines()
+    same([line for line in lines if line.startswith("pod ")], [f"pod shop-{name} updated" for name in services])
+    same([node.sh(f"aether exec shop-{name} -- cat /run/secrets/token") for name in services], ["last"] * 3)
 
 
 @scenario
@@ -140,7 +144,7 @@ def stored_files_are_edited_but_values_stay_secret(node):
     [secret] = source["secrets"]
     same([item["metadata"]["name"] for item in node.get("secrets")["items"]], [secret, "shop-web-environment"])
     node.apply("Cell", "reader", wait=None, mounts=[{"secret": secret, "target": "/srv"}])
-    until(lambda: "only the daemon reads it" in node.get("cell reader")["status"].get("message", ""))
+    until(lambda: node.get("cell reader")["status"].get("reason") == "NoSecret")
     changed = node.get("project shop")
     changed["spec"]["sources"] = []
     node.refuses(f"echo '{json.dumps(changed)}' | aether apply -f -", "is written by the daemon")

@@ -108,6 +108,11 @@ struct PodUpdate: Sendable {
       api.report("pod \(name) updated")
     case .kept(let pod, let processes):
       try await api.control(restarts ? "restart" : "start", processes, of: pod, grace: grace)
+      if outdatedMark != nil, !keepsExisting {
+        // The daemon has replaced the pod by itself, when a secret that it shares was applied with another pod.
+        api.report("pod \(name) updated")
+        return true
+      }
       if processes.isEmpty { api.report("pod \(name) unchanged") }
     }
     return change.isChange
