@@ -83,7 +83,10 @@ def workloads_are_listed_and_stopped_without_loss(node):
     listed = workloads(node, "ada")
     expected = {f"{each['kind'].lower()}/{each['metadata']['name']}" for each in documents} - {"config/settings"}
     same(listed.keys(), expected | {"automaton/thermostat", "cell/once"})
-    same([name for name, item in listed.items() if item["forbiddenFields"]], ["cell/host", "route/site"])
+    same(
+        [name for name, item in listed.items() if item["forbiddenFields"]],
+        ["cell/host", "route/site", "backup/nightly"],
+    )
     node.sh("aether --owner ada job run plain/nightly")
     node.refuses("aether --owner ada job run host/nightly", "is from before ada was removed")
     node.kill()
