@@ -60,6 +60,8 @@ def workloads_are_listed_and_stopped_without_loss(node):
     sleep = ["sleep", "999"]
     documents = [
         document("Agent", "scout", isolation="cell"),
+        document("Alert", "all", webhook={"url": "https://chat.test/hook"}, watch={"names": ["none"]}),
+        document("Backup", "nightly", repository=node.folder + "/repository", secret="restic", schedule="0 3 1 1 *"),
         document("Cell", "host", namespaces={"user": False}),
         document("Job", "host/nightly", command=["true"], schedule="0 3 1 1 *"),
         document("Cell", "plain"),
@@ -81,7 +83,10 @@ def workloads_are_listed_and_stopped_without_loss(node):
     listed = workloads(node, "ada")
     expected = {f"{each['kind'].lower()}/{each['metadata']['name']}" for each in documents} - {"config/settings"}
     same(listed.keys(), expected | {"automaton/thermostat", "cell/once"})
-    same([name for name, item in listed.items() if item["forbiddenFields"]], ["cell/host", "route/site"])
+    same(
+        [name for name, item in listed.items() if item["forbiddenFields"]],
+        ["cell/host", "route/site", "backup/nightly"],
+    )
     node.sh("aether --owner ada job run plain/nightly")
     node.refuses("aether --owner ada job run host/nightly", "is from before ada was removed")
     node.kill()
@@ -91,6 +96,8 @@ def workloads_are_listed_and_stopped_without_loss(node):
     node.sh("aether user delete ada --stop")
     for what in [
         "agent scout",
+        "alert all",
+        "backup nightly",
         "automaton thermostat",
         "cell host",
         "cell once",
