@@ -27,6 +27,7 @@ enum ProjectKind {
     definition.isActive = { V1.Project.Spec($0.spec).hasAutomaticUpdates }
     definition.allowsUnderscores = true
     definition.trashKeepsDefinition = true
+    definition.hasOwnStatus = true
     return definition
   }()
 

@@ -29,7 +29,7 @@ struct SourceVault: Sendable {
     let digest = Hex.encode(Digest.sha256(content))
     var names: [String] = []
     for start in stride(from: 0, to: content.count, by: SecretSpec.bytesMax) {
-      let name = "\(folder(of: project).name)/\(digest.prefix(12))-\(names.count + 1)"
+      let name = "\(folder(of: project))/\(digest.prefix(12))-\(names.count + 1)"
       let part = Array(content[start..<min(content.count, start + SecretSpec.bytesMax)])
       try await create(name, spec: SecretSpec.declaring([(Self.valueName, part)]), of: project, by: caller)
       names.append(name)
@@ -76,7 +76,7 @@ struct SourceVault: Sendable {
 
   /// Returns all secrets that the daemon keeps for a project.
   func secrets(of project: ResourceKey) async throws -> [Resource] {
-    try await gateway.store.all(kind: V1.Secret.kind, inside: folder(of: project)).filter {
+    try await gateway.store.all(kind: V1.Secret.kind, owner: project.owner).filter {
       $0.metadata.annotations[Metadata.madeBy] == maker(project)
     }
   }
@@ -88,10 +88,8 @@ struct SourceVault: Sendable {
     }
   }
 
-  /// Returns the key that the names of a project's secrets begin with.
-  private func folder(of project: ResourceKey) -> ResourceKey {
-    V1.Secret.key(owner: project.owner, name: SecretSpec.reservedPrefix + Names.resource(project.name))
-  }
+  /// Returns the text that the names of a project's secrets begin with.
+  private func folder(of project: ResourceKey) -> String { SecretSpec.reservedPrefix + Names.resource(project.name) }
 
   private func maker(_ project: ResourceKey) -> String { "\(ProjectKind.definition.singular)/\(project.name)" }
 }
