@@ -197,6 +197,7 @@ def the_data_of_two_nodes_is_saved_and_restored(cluster):
     last = "grep -B1 -x 1 {}/count | tail -n 2 | head -n 1"
     until(lambda: inside(leader, "shop-db", "grep -cx 1 /volume/count") == "2")
     first, second = (int(inside(leader, "shop-db", last.format(folder))) for folder in ["/directory", "/volume"])
+    leader.sh("aether compose -p shop down")
     assert first >= second >= first - 1 > 0, (first, second)
 
 

@@ -25,6 +25,7 @@ enum ProjectKind {
     ).passive()
     definition.allowsUnderscores = true
     definition.trashKeepsDefinition = true
+    definition.hasOwnStatus = true
     return definition
   }()
 
