@@ -44,7 +44,7 @@ struct UndoRun: Sendable {
 
     if plan.revision == nil { try await history.beginUndo(to: revision) }
     api.report("returning to revision \(revision.revision)" + (data == nil ? "" : ", with its data"))
-    let marks = try await record(outdated)
+    let marks = try await record(outdated, among: present)
     for index in targets.indices { targets[index].update.outdatedMark = marks[targets[index].update.name] }
     try await data?.perform()
     try await removeLaterPods(present.filter { pod in !targets.contains { $0.update.name == pod.name } })
@@ -84,11 +84,11 @@ struct UndoRun: Sendable {
     return outdated
   }
 
-  /// Adds to the stored marks of outdated pods, and returns all of them.
-  private func record(_ outdated: [String: String]) async throws -> [String: String] {
+  /// Adds to the stored marks of outdated pods, and returns those that still apply.
+  private func record(_ outdated: [String: String], among present: [Pod]) async throws -> [String: String] {
     var marks = outdated
     try await records.update(run.project, owner: run.owner) { status in
-      marks.merge(status.outdatedPods.dictionary) { own, _ in own }
+      for pod in present where status.outdatedPods[pod.name] == pod.revisionMark { marks[pod.name] = pod.revisionMark }
       status.outdatedPods = Members(sorting: marks)
     }
     return marks

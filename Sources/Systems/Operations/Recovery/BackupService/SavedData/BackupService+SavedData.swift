@@ -9,6 +9,7 @@ import Gateway
 import JSON
 import Model
 import Store
+import System
 
 extension BackupService: DataSaver {
   public func saveData(
@@ -87,7 +88,14 @@ extension BackupService: DataSaver {
 
   /// Whoever may mount a path for writing could also read and replace its files in a container.
   private func authorize(_ path: String, _ gateway: Gateway, by caller: Caller) throws(APIError) {
-    try gateway.authorize(NodeRight.Request(path, .path(path, isModest: false)), by: caller)
+    // A path that is to be created is decided by the directory in which that happens.
+    let existing = sequence(first: path, next: ResourceName.parent).first { HostPath(at: $0) != nil } ?? "/"
+    do throws(APIError) {
+      try gateway.authorize(NodeRight.Request(path, .path(path, isModest: false)), by: caller)
+    } catch {
+      guard existing != path else { throw error }
+      try gateway.authorize(NodeRight.Request(path, .path(existing, isModest: false)), by: caller)
+    }
   }
 }
 
