@@ -114,6 +114,7 @@ def pushes_are_built_and_deployed(node):
     del project["services"]["old"]
     same(push(node, repository, {"web/version": "2", "deploy/shop.yaml": project}), None)
     same((version(node, "web"), len(node.get("pods")["items"])), ("2", 1))
+    same([source["services"] for source in node.get("project shop")["spec"]["sources"]], [["web"]])
     good = result(node, "git")["commit"]
     assert "web" in push(node, repository, {"web/version": "bad", "notes/motd": "goodbye"})
     same((version(node, "web"), node.sh("aether exec shop-web -- cat /motd"), result(node, "git")["commit"]), ("2", "hello", good))

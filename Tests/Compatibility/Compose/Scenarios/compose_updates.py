@@ -107,7 +107,8 @@ def a_schedule_updates_only_what_it_should(node):
     next_result(node, "imageUpdates")
     pod = node.get("pod shop-web")
     pod["spec"]["hostname"] = "edited"
-    node.sh("aether apply --wait -f -", json.dumps({"kind": "Pod", "metadata": pod["metadata"], "spec": pod["spec"]}))
+    node.sh("aether apply -f -", json.dumps({"kind": "Pod", "metadata": pod["metadata"], "spec": pod["spec"]}))
+    until(lambda: [entry["outcome"] for entry in node.get("pod shop-web")["status"]["history"]][2:] == ["Complete"])
     registry.publish("app", "3")
     assert "the stored files differ" in next_result(node, "imageUpdates")["failure"]
     same(version(node, "web"), "2")
@@ -173,6 +174,7 @@ def updates_end_with_the_permissions_of_their_author(node):
     assert "shop" in node.sh("aether user workloads ada | grep -i project")
     node.sh("aether user delete ada --stop")
     same(node.get("project shop " + hers)["spec"]["suspend"], True)
+    node.sh("aether wait project/shop " + hers)
 
 
 @scenario

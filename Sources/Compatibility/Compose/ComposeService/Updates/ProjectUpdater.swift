@@ -81,7 +81,7 @@ final class ProjectUpdater: Sendable {
   private func reconcile(_ project: Typed<V1.Project>) {
     let key = project.key
     let settings = project.spec.updateSettings
-    guard settings.hasAutomaticUpdates || project.status.update != nil else { return stopWorker(of: key) }
+    guard project.spec.hasAutomaticUpdates || project.status.update != nil else { return stopWorker(of: key) }
     guard workers.withLock({ $0[key]?.settings }) != settings else { return }
     stopWorker(of: key)
     // A push may have been missed while no loop was running.

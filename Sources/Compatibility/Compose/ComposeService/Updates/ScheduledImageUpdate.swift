@@ -56,10 +56,13 @@ struct ScheduledImageUpdate {
     let selector = PercentCoding.encode("\(Names.projectLabel)=\(loop.name)")
     let report = V1.ImageUpdateList(try await api.call("GET", "/v1/image-updates?selector=" + selector, body: .none))
     let access = SourceAccess(gateway: loop.updater.gateway, records: loop.updater.records)
-    for entry in project.spec.sources {
-      let source = try await access.read(entry.id, of: loop.name, by: caller).source
-      let pods = try await api.pods().filter { $0.services.allSatisfy(entry.services.contains) }
+    var handledPods = Set<String>()
+    // If several sources declare a service, the latest one counts.
+    for entry in project.spec.sources.reversed() {
+      let declared = try await api.pods().filter { $0.services.allSatisfy(entry.services.contains) }
+      let pods = declared.filter { handledPods.insert($0.name).inserted }
       guard !pods.isEmpty else { continue }
+      let source = try await access.read(entry.id, of: loop.name, by: caller).source
       let loaded = try await Gateway.compute { source.project(services: pods.flatMap(\.services)) }
       let imagesOnNode = try await api.images(of: loaded)
       var candidates: [ImageUpdatePlan.Candidate] = []

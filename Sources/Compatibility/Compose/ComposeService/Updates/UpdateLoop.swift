@@ -38,6 +38,8 @@ struct UpdateLoop: Sendable {
   }
 
   private func serve() async throws {
+    // Any write notes the generation, which rises when a client edits `suspend`.
+    try await record { _ in }
     try await completeDeployment()
     let schedule = try settings.imageUpdates?.parsedSchedule()
     let interval = settings.git.flatMap { $0.interval > .zero ? $0.interval : nil }
@@ -150,6 +152,9 @@ struct UpdateLoop: Sendable {
       project.status.update = nil
       if let commit = update.commit {
         project.status.git?.noteDeployment(of: commit, failure: failure)
+        // The commit has replaced or removed the services of all earlier files.
+        let isLatestRun = project.status.runs.last?.id == update.run
+        if failure == nil, isLatestRun { project.spec.sources = project.spec.sources.suffix(1) }
       } else {
         project.status.imageUpdates?.noteDeployment(of: update.images, failure: failure)
       }
