@@ -1,4 +1,5 @@
 import CommonSchema
+import ComposeSchema
 import JSON
 import Model
 import YAML
@@ -35,6 +36,7 @@ public struct Manifest: Sendable {
   var reasonToSkip: String? {
     let metadata = V1.Resource(json).metadata
     if let maker = metadata.annotations[Metadata.madeBy] { return "it is managed by \(maker)" }
+    if kind == V1.Project.kind { return "only aether compose declares projects" }
     if metadata.annotations[Metadata.attachedRun] != nil { return "it belongs to a command in the foreground" }
     return metadata.deletedAt == nil ? nil : "it was being deleted"
   }

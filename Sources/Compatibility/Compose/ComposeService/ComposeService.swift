@@ -37,8 +37,7 @@ public final class ComposeService: Service {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    let runPath = "/v1/compose/projects/{project}/runs/{run}"
-    return [
+    [
       Route(.post, "/v1/compose/plans") { [self] in try await plan($0, $1, gateway) },
       Route(.get, "/v1/compose/projects/{project}/services/{service}", progress),
       Route(.post, "/v1/compose/runs") { [self] request, context in
@@ -46,11 +45,11 @@ public final class ComposeService: Service {
         let api = try api(body.name ?? "", as: request, context)
         return .json(try await runs(gateway).submit(body, api, by: context.caller()).json)
       },
-      Route(.get, runPath) { [self] request, context in
+      Route(.get, "/v1/compose/projects/{project}/runs/{run}") { [self] request, context in
         try request.checkQuery([])
         return try await runs(gateway).follow(context.parameter("run"), of: Self.key(context), by: context.caller())
       },
-      Route(.delete, runPath) { [self] request, context in
+      Route(.delete, "/v1/compose/projects/{project}/runs/{run}") { [self] request, context in
         try request.checkQuery([])
         try request.requireAccept("application/json")
         let run = context.parameter("run")

@@ -147,7 +147,7 @@ def stored_files_are_edited_but_values_stay_secret(node):
     until(lambda: node.get("cell reader")["status"].get("reason") == "NoSecret")
     changed = node.get("project shop")
     changed["spec"]["sources"] = []
-    node.refuses(f"echo '{json.dumps(changed)}' | aether apply -f -", "is written by the daemon")
+    assert "is written by the daemon" in admin.call("POST", "/v1/apply", changed, 400, **as_root)["error"]["message"]
     node.sh("aether delete secret " + secret)
     error = admin.call("POST", "/v1/compose/runs", request, 422, **as_root)["error"]
     assert "does not have the files" in error["message"], error
@@ -254,6 +254,14 @@ def directories_of_one_name_stay_apart(node):
     same(pods(node)["docker-db"]["status"]["revision"], 1)
     [source] = node.get("project docker")["spec"]["sources"]
     same(source["files"], [node.folder + "/journal/docker/compose.yaml"])
+
+
+@scenario
+def the_output_of_get_recreates_the_services(node):
+    start(node)
+    compose(node, {"web": SLEEPER})
+    node.sh("aether compose up -d; aether get all -o yaml >all.yaml; aether compose down")
+    node.sh("aether apply --wait -f all.yaml; aether exec shop-web -- true")
 
 
 @scenario
