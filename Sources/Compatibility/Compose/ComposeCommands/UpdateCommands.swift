@@ -104,7 +104,8 @@ enum UpdateCommands {
     -> Fetched<V1.Project>
   {
     let path = "/v1/compose/projects/\(PercentCoding.encode(name))/\(part)"
-    return Fetched(answer: V1.Resource(try await client.call(settings == .none ? "DELETE" : "PUT", path, body: settings)))
+    return Fetched(
+      answer: V1.Resource(try await client.call(settings == .none ? "DELETE" : "PUT", path, body: settings)))
   }
 
   /// Returns the project once it has the result of a fetch, and throws if that is a failure.

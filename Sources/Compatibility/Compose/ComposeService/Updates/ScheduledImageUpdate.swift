@@ -85,10 +85,13 @@ struct ScheduledImageUpdate {
     }
   }
 
-  fileprivate static func title(of services: [String]) -> String { "the newer image of " + services.joined(separator: ", ") }
+  fileprivate static func title(of services: [String]) -> String {
+    "the newer image of " + services.joined(separator: ", ")
+  }
 
   /// Returns the images of a pod's services, and notes those that are outdated or could not be checked.
-  private mutating func images(of pod: Pod, in project: Project, _ report: [V1.ImageUpdate]) -> [ImageUpdatePlan.Image] {
+  private mutating func images(of pod: Pod, in project: Project, _ report: [V1.ImageUpdate]) -> [ImageUpdatePlan.Image]
+  {
     let reference = V1.Reference(kind: V1.Pod.kind, name: pod.name)
     var images: [ImageUpdatePlan.Image] = []
     for service in pod.services {

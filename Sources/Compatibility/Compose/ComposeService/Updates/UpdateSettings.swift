@@ -37,7 +37,8 @@ extension V1.Project.Spec.ImageUpdates {
     }
     do { return try Schedule(schedule, zone: zone) } catch {
       throw APIError(
-        error.code, error.message.replacing("spec.", with: prefix), field: prefix + "schedule", accepted: error.accepted)
+        error.code, error.message.replacing("spec.", with: prefix), field: prefix + "schedule", accepted: error.accepted
+      )
     }
   }
 }

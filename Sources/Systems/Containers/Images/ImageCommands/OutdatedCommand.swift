@@ -9,7 +9,9 @@ extension ImageCommands {
   static let outdated = Command(
     "outdated", "Show which images of pods, deployments and cells have a newer version in their registry",
     discussion: "It pulls nothing. To update a Compose project on a schedule, use aether compose auto-update.",
-    options: [.json, .value("selector", "l", "LABELS", "Only workloads with these labels, such as compose/project=shop")]
+    options: [
+      .json, .value("selector", "l", "LABELS", "Only workloads with these labels, such as compose/project=shop"),
+    ]
   ) { arguments in
     let query = arguments.value("selector").map { "?selector=" + APIClient.segment($0) } ?? ""
     let answer = V1.ImageUpdateList(try await APIClient(arguments).call("GET", "/v1/image-updates" + query))

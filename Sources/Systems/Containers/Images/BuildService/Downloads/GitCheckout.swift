@@ -95,7 +95,8 @@ struct GitCheckout: Sendable {
     var variables = [
       "URL": address.encoded, "REF": repository.ref, "SUBMODULES": "\(repository.hasSubmodules)",
       "KEEPS_GIT": "\(repository.keepsGitFolder && parts(ofPath: repository.folder).isEmpty)", "HOME": "/tmp",
-      "KNOWN": knownCommit ?? "", "GIT_ALLOW_PROTOCOL": requiresTLS ? "https" : "http:https", "GIT_CONFIG_NOSYSTEM": "1", "GIT_TERMINAL_PROMPT": "0",
+      "KNOWN": knownCommit ?? "", "GIT_ALLOW_PROTOCOL": requiresTLS ? "https" : "http:https",
+      "GIT_CONFIG_NOSYSTEM": "1", "GIT_TERMINAL_PROMPT": "0",
       "GIT_CONFIG_COUNT": "\(settings.count)",
     ]
     for (index, (name, value)) in settings.enumerated() {

@@ -83,7 +83,8 @@ package struct RepositoryFiles: Sendable {
   // MARK: Build contexts
 
   /// Writes folders as a tar archive. Symbolic links stay links, which a build resolves inside their context.
-  package func archive(_ contexts: [Context], to sink: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
+  package func archive(_ contexts: [Context], to sink: @escaping @Sendable ([UInt8]) async throws -> Void) async throws
+  {
     try await TarStream.write(
       { output in
         let writer = try TarWriter(output)
@@ -121,7 +122,9 @@ package struct RepositoryFiles: Sendable {
   /// Git records only whether a file is executable, so the entry has no owner and no time.
   private static func entry(for file: LayerFile, named name: [UInt8]) throws(APIError) -> TarEntry {
     let attributes = FileAttributes(mode: try file.attributes().mode)
-    if let target = try file.target() { return TarEntry(name: name, kind: .symbolicLink(target), attributes: attributes) }
+    if let target = try file.target() {
+      return TarEntry(name: name, kind: .symbolicLink(target), attributes: attributes)
+    }
     guard file.kind == .file else { return TarEntry(name: name, kind: .folder, attributes: attributes) }
     return TarEntry(name: name, kind: .file, size: Int64(file.size), attributes: attributes)
   }
