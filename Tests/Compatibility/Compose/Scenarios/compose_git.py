@@ -41,9 +41,13 @@ class Repository(ThreadingHTTPServer):
                     "QUERY_STRING": query,
                     "CONTENT_TYPE": inner.headers["Content-Type"] or "",
                 }
-                answer = subprocess.run(["git", "http-backend"], input=body, env=variables, capture_output=True, check=False).stdout
+                answer = subprocess.run(
+                    ["git", "http-backend"], input=body, env=variables, capture_output=True, check=False
+                ).stdout
                 status = 404 if answer.startswith(b"Status") else 200
-                inner.wfile.write(b"HTTP/1.0 %d \r\nContent-Length: %d\r\n" % (status, len(answer.partition(b"\r\n\r\n")[2])) + answer)
+                inner.wfile.write(
+                    b"HTTP/1.0 %d \r\nContent-Length: %d\r\n" % (status, len(answer.partition(b"\r\n\r\n")[2])) + answer
+                )
 
             do_POST = do_GET
 
@@ -90,7 +94,10 @@ def pushes_are_built_and_deployed(node):
         "environment": {"PASSWORD": "${PASSWORD}"},
         "configs": ["motd"],
     }
-    project = {"services": {"web": web, "old": SERVICE | {"image": registry.name("base")}}, "configs": {"motd": {"file": "motd"}}}
+    project = {
+        "services": {"web": web, "old": SERVICE | {"image": registry.name("base")}},
+        "configs": {"motd": {"file": "motd"}},
+    }
     os.makedirs(repository.folder + "/deploy")
     os.symlink("../notes/motd", repository.folder + "/deploy/motd")
     first = repository.commit({
@@ -106,8 +113,12 @@ def pushes_are_built_and_deployed(node):
     node.refuses(f"aether compose -p shop follow {repository.url}", "needs another login")
     node.sh("aether secret create login username=ada password=-", "open-sesame")
     node.sh("aether secret create variables PASSWORD=-", "swordfish")
-    assert first[:12] in follow(node, repository, "-f deploy/shop.yaml --branch main --secret login --variables-secret variables")
-    seen = node.sh("aether exec shop-web -- sh -c 'echo $COLOUR $PASSWORD $(cat /motd) $(cat /note) $(ls /app /app/drafts)'")
+    assert first[:12] in follow(
+        node, repository, "-f deploy/shop.yaml --branch main --secret login --variables-secret variables"
+    )
+    seen = node.sh(
+        "aether exec shop-web -- sh -c 'echo $COLOUR $PASSWORD $(cat /motd) $(cat /note) $(ls /app /app/drafts)'"
+    )
     same(seen, "red swordfish hello hello /app: drafts version /app/drafts: final")
     assert f"commit: {first}" in node.sh("aether describe project shop")
 
@@ -117,7 +128,10 @@ def pushes_are_built_and_deployed(node):
     same([source["services"] for source in node.get("project shop")["spec"]["sources"]], [["web"]])
     good = result(node, "git")["commit"]
     assert "web" in push(node, repository, {"web/version": "bad", "notes/motd": "goodbye"})
-    same((version(node, "web"), node.sh("aether exec shop-web -- cat /motd"), result(node, "git")["commit"]), ("2", "hello", good))
+    same(
+        (version(node, "web"), node.sh("aether exec shop-web -- cat /motd"), result(node, "git")["commit"]),
+        ("2", "hello", good),
+    )
     until(lambda: alert() == "firing")
 
     # The next daemon fetches, but does not try the same commit again.
@@ -126,13 +140,19 @@ def pushes_are_built_and_deployed(node):
     node.start()
     until(lambda: result(node, "git")["checkedAt"] != before["checkedAt"])
     same((revision(node, "web"), result(node, "git")["failure"]), (settled, before["failure"]))
-    assert "web/Dockerfile:2" in push(node, repository, {"web/Dockerfile": f"FROM {registry.name('base')}\nCOPY missing /"})
-    failure = push(node, repository, {"deploy/shop.yaml": "services:\n  web:\n    image: box\n    ports: ['${PASSWORD}']"})
+    assert "web/Dockerfile:2" in push(
+        node, repository, {"web/Dockerfile": f"FROM {registry.name('base')}\nCOPY missing /"}
+    )
+    failure = push(
+        node, repository, {"deploy/shop.yaml": "services:\n  web:\n    image: box\n    ports: ['${PASSWORD}']"}
+    )
     assert "deploy/shop.yaml:4" in failure and "swordfish" not in failure, failure
     same(revision(node, "web"), settled)
 
     # The image of a commit may arrive after it.
-    assert "not in the registry" in push(node, repository, {"deploy/shop.yaml": {"services": {"web": SERVICE | {"image": registry.name("late")}}}})
+    assert "not in the registry" in push(
+        node, repository, {"deploy/shop.yaml": {"services": {"web": SERVICE | {"image": registry.name("late")}}}}
+    )
     registry.publish("late", "3")
     same(notify(node, {"X-Gitlab-Token": TOKEN}), 202)
     until(lambda: alert() == "resolved")
@@ -153,7 +173,9 @@ def paths_stay_inside_the_checkout(node):
     os.symlink("..", repository.folder + "/up")
     os.makedirs(repository.folder + "/linked")
     os.symlink(outside, repository.folder + "/linked/Dockerfile")
-    repository.commit({"compose.yaml": {"services": {"web": SERVICE | {"image": registry.name("web")}}}, "Dockerfile": "FROM scratch"})
+    repository.commit(
+        {"compose.yaml": {"services": {"web": SERVICE | {"image": registry.name("web")}}}, "Dockerfile": "FROM scratch"}
+    )
     follow(node, repository)
     head = f"services:\n  web:\n    image: {registry.name('web')}\n"
     leaves = "leads out of the repository"
@@ -191,7 +213,9 @@ def polling_and_the_webhook(node):
 
     def commit(number):
         registry.publish(f"v{number}", str(number))
-        return repository.commit({"compose.yaml": {"services": {"web": SERVICE | {"image": registry.name(f"v{number}")}}}})
+        return repository.commit(
+            {"compose.yaml": {"services": {"web": SERVICE | {"image": registry.name(f"v{number}")}}}}
+        )
 
     commit(1)
     follow(node, repository)

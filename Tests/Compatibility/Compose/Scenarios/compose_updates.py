@@ -32,7 +32,9 @@ def newer_images_are_reported(node):
     registry = start(node)
     private = Publisher(node)
     login = "Basic " + base64.b64encode(b"ada:sesame").decode()
-    private.answer = lambda request: request.headers["Authorization"] != login and request.reply(401, WWW_Authenticate="Basic")
+    private.answer = lambda request: (
+        request.headers["Authorization"] != login and request.reply(401, WWW_Authenticate="Basic")
+    )
     node.sh(f"aether secret create login --registry {private.host} --username ada", "sesame")
 
     def publish_index(own, foreign):
@@ -52,9 +54,18 @@ def newer_images_are_reported(node):
     process = {"command": ["sleep", "999"], "stop": {"gracePeriod": "0s"}}
     node.apply("Deployment", "multi", cell={"root": {"image": registry.name("multi")}}, process=process)
     node.sh(f"aether image pull {private.name('private')}")
-    for name, image in [("own", "box"), ("private", private.name("private")), ("fixed", f"{registry.host}/app@{first}")]:
+    for name, image in [
+        ("own", "box"),
+        ("private", private.name("private")),
+        ("fixed", f"{registry.host}/app@{first}"),
+    ]:
         node.apply("Cell", name, root={"image": image})
-    expected = {"Pod/shop-web": "current", "Deployment/multi": "current", "Cell/private": "current", "Cell/own": "local"}
+    expected = {
+        "Pod/shop-web": "current",
+        "Deployment/multi": "current",
+        "Cell/private": "current",
+        "Cell/own": "local",
+    }
     same(states(node), expected)
     # A new image for another platform is none for this node.
     publish_index("1", "other 2")
@@ -73,7 +84,10 @@ def newer_images_are_reported(node):
     # A pull does not change what runs.
     node.sh("aether compose pull")
     row = node.sh("aether image outdated -l compose/project=shop").splitlines()[1:]
-    same([line.split()[:5] for line in row], [[registry.name("web"), "outdated", first[7:19], second[7:19], "pod/shop-web"]])
+    same(
+        [line.split()[:5] for line in row],
+        [[registry.name("web"), "outdated", first[7:19], second[7:19], "pod/shop-web"]],
+    )
     node.refuses("aether image outdated -l 'a b'", "selector")
     same(User(node, "eve").call("GET", "/v1/image-updates"), {"items": []})
 

@@ -63,7 +63,11 @@ def next_result(node, part, options=""):
 def watch_project(node):
     """Declares an alert with the default rules, and returns a function that tells whether the project's failure fires."""
     hook = Hook(None)
-    spec = {"watch": {"kinds": ["Project"]}, "groupWait": "0s", "webhook": {"url": f"http://127.0.0.1:{hook.port}", "private": True}}
+    spec = {
+        "watch": {"kinds": ["Project"]},
+        "groupWait": "0s",
+        "webhook": {"url": f"http://127.0.0.1:{hook.port}", "private": True},
+    }
     node.sh("aether apply -f -", json.dumps({"kind": "Alert", "metadata": {"name": "all"}, "spec": spec}))
 
     def state():
