@@ -166,6 +166,29 @@ def a_bad_image_is_rolled_back_and_not_tried_again(node):
 
 
 @scenario
+def an_update_outlasts_the_daemon_and_can_be_undone(node):
+    registry = start(node)
+    registry.publish("web", "1")
+    # A gated version becomes healthy when the scenario says so.
+    check = {"test": "! grep -q gated /version || test -e /dev/shm/open", "interval": "100ms", "retries": 9999}
+    compose(node, registry, web={"image": "web", "healthcheck": check})
+    node.sh(f"aether compose up --wait; {EVERY_SECOND}")
+    registry.publish("web", "gated")
+    until(lambda: version(node, "web") == "gated")
+    node.kill()
+    node.start()
+    assert "updatedAt" not in result(node, "imageUpdates")
+    until(lambda: node.succeeds("aether exec shop-web -- touch /dev/shm/open"))
+    until(lambda: "updatedAt" in result(node, "imageUpdates"))
+
+    node.sh("aether compose undo")
+    assert "web keeps its image" in next_result(node, "imageUpdates")["message"]
+    same(version(node, "web"), "1")
+    registry.publish("web", "3")
+    until(lambda: version(node, "web") == "3")
+
+
+@scenario
 def updates_end_with_the_permissions_of_their_author(node):
     registry = start(node)
     registry.publish("web", "1")

@@ -161,6 +161,11 @@ def operate(node, user, port):
     press("Restart web")
     until(lambda: node.sh("aether compose logs web").count("serving one") == 3)
 
+    node.sh("aether compose auto-update '@every 1s'")
+    expect(page.locator(".facts")).to_contain_text(re.compile(r"@every 1s \(UTC\).*no newer images"))
+    node.sh("aether compose auto-update --off")
+    expect(page.locator(".facts")).to_have_count(0)
+
     # A dropped file replaces the one that the page remembers.
     press("Update")
     dialog = page.get_by_role("dialog")
