@@ -203,6 +203,11 @@ def paths_stay_inside_the_checkout(node):
         assert f"compose.yaml:{line}: " in failure and message in failure, (text, failure)
     os.remove(repository.folder + "/compose.yaml")
     assert "has no compose.yaml" in push(node, repository, {})
+    node.sh("truncate -s 513M shop/large")
+    repository.commit({})
+    same(notify(node, {"X-Gitlab-Token": TOKEN}), 202)
+    until(lambda: "has more than 512 MiB" in result(node, "git")["failure"])
+    until(lambda: not os.listdir(node.root + "/images/new"))
     same((version(node, "web"), revision(node, "web")), ("1", 1))
 
 
