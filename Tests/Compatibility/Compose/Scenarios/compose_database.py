@@ -138,7 +138,7 @@ class Trial:
         pod = self.node.get("pod shop-db")
         pod["spec"]["containers"][0]["image"] = "127.0.0.1:1/none"
         self.node.sh("aether apply -f -", json.dumps(pod))
-        until(lambda: self.node.get("pod shop-db")["status"]["reason"] == "RolledBack")
+        until(lambda: self.node.get("pod shop-db")["status"].get("reason") == "RolledBack")
         self.check()
         self.update()
 

@@ -2,6 +2,7 @@
 
 import json
 import os
+import subprocess
 
 from chats import FAST, User
 from cluster import clustered
@@ -63,7 +64,7 @@ def undo_returns_images_settings_secrets_and_services(node):
     inside(node, "shop-old", "echo mine >/note")
 
     import_box(node, "two")
-    compose(node, {"web": SLEEPER | {"environment": {"API_TOKEN": "second", "MODE": "b"}}, "new": SLEEPER})
+    compose(node, {"web": SLEEPER | {"environment": {"API_TOKEN": "hunter2", "MODE": "b"}}, "new": SLEEPER})
     node.sh(UP + " --remove-orphans; aether image prune")
     node.refuses(UNDO + " --data", "no saved data of revision 1")
     node.refuses(UNDO + " --to 7", "choose with --to: 1")
@@ -75,9 +76,9 @@ def undo_returns_images_settings_secrets_and_services(node):
     same(sorted(source["services"]), ["old", "web"])
 
     node.sh(UNDO)
-    same((pods(node), inside(node, "shop-web", state)), (["shop-new", "shop-web"], "second b two"))
+    same((pods(node), inside(node, "shop-web", state)), (["shop-new", "shop-web"], "hunter2 b two"))
     same([cause for cause, _ in history(node)], ["up", "up", "undo to 1", "undo to 2"])
-    node.holds_nowhere("second", paths="state/store state/trash log")
+    node.holds_nowhere("hunter2", paths="state/store state/trash log")
 
 
 @scenario
@@ -168,8 +169,10 @@ def an_undo_with_data_outlasts_the_daemon(node):
         compose(node, {"db": WITH_DATA | {"environment": {"V": str(number)}}})
         node.sh(UP + " --save-data")
         inside(node, "shop-db", "echo later | tee /volume/a /directory/a")
-        node.sh(f"{{ {UNDO} --data 2>&1 || true; }} | {{ grep -m1 '{sign}' && kill -9 {node.daemon.pid}; }} & sleep 0")
-        node.daemon.wait()
+        with node.spawn(UNDO + " --data 2>&1", stdout=subprocess.PIPE) as client:
+            assert any(sign in str(line) for line in client.stdout)
+            node.kill()
+            client.kill()
         node.start(rate=FAST)
         until(lambda: node.get("project shop")["status"]["phase"] != "Deploying")
         same((node.get("project shop")["status"]["phase"], node.sh(DIGEST)), ("Ready", expected))
