@@ -192,7 +192,7 @@ screenshots: setup-test build ## Take the pictures of the console in docs/images
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to Benchmarks/results/
 	scripts/bench all
 
-bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-debug, bench-firmware, bench-growth, bench-idle, bench-machines, bench-net, bench-restart, bench-routes, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-compose, bench-debug, bench-firmware, bench-growth, bench-idle, bench-machines, bench-net, bench-restart, bench-routes, bench-start, bench-store
 	scripts/bench $*
 
 generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/; also the blocking Python client and the modules of AuraeScript

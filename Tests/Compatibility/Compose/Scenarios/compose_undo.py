@@ -112,6 +112,22 @@ def a_failed_update_rolls_back_the_whole_project(node):
 
 
 @scenario
+def a_later_up_takes_over_from_an_undo_that_waits(node):
+    start(node)
+    migration = SLEEPER | {"command": "sh -c 'test ! -e /volume/hang || sleep 999'", "volumes": ["data:/volume"]}
+    web = SLEEPER | {"volumes": ["data:/volume"], "depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
+    compose(node, {"migrate": migration, "web": web})
+    node.sh(UP)
+    compose(node, {"migrate": migration | {"command": "touch /volume/hang"}, "web": web})
+    node.sh(UP)
+    undo = node.spawn(UNDO + " 2>/dev/null")
+    until(lambda: node.succeeds("aether exec shop-migrate -- pgrep sleep"))
+    node.sh(UP)
+    assert undo.wait() != 0
+    same(history(node)[2:], [("undo to 1", "failed"), ("up", "complete")])
+
+
+@scenario
 def an_ordinary_owner_gets_all_data_back(node):
     start(node, policy={"hostPaths": [node.folder + "/shop"]})
     token = User(node, "ada").token

@@ -100,9 +100,12 @@ final class ProjectRunner: Sendable {
 
   /// Settles between two runs with common services, and returns whether the later one must wait for the earlier.
   private static func takeOver(from earlier: Run, by later: Run) -> Bool {
-    let takesDown: Set<ComposeRequest.Action> = [.stop, .down, .undo]
+    let takesDown: Set<ComposeRequest.Action> = [.stop, .down]
     if takesDown.contains(earlier.options.action) { return true }
-    if takesDown.contains(later.options.action) {
+    let isUndoing = earlier.options.action == .undo || earlier.undoing.value != .notBegun
+    let onlyStarts = [.start, .restart].contains(later.options.action) || later.options.onlyDependencies == true
+    if isUndoing, onlyStarts { return true }
+    if isUndoing || later.options.action == .undo || takesDown.contains(later.options.action) {
       earlier.cancel(because: "\(later.record.action) by \(later.record.author) came first")
       return true
     }
@@ -121,6 +124,7 @@ final class ProjectRunner: Sendable {
         return false
       } against: {
         await run.cancellation.wait(atMost: Self.timeMax) { $0 != nil }
+        try await run.undoing.wait { $0 != .replacingData }
         return true
       }
       if isCancelled { failure = APIError(.requestTimeout, "it has not ended within 24 hours") }

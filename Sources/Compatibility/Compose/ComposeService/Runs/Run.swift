@@ -18,6 +18,14 @@ final class Run: Sendable {
     var isOver: Bool { end != nil || isInterrupted }
   }
 
+  /// How far a run has got with returning its project to an earlier revision.
+  enum Undoing: Sendable {
+    case notBegun
+    /// Only a stop of the daemon interrupts this, since the project's data would be of two different times.
+    case replacingData
+    case replacingServices
+  }
+
   /// The name of the project.
   let project: String
   let owner: String
@@ -27,6 +35,7 @@ final class Run: Sendable {
   let log = Monitor(Log())
   /// Why the run is to end early, if somebody has asked for that.
   let cancellation = Monitor<String?>(nil)
+  let undoing: Monitor<Undoing>
   private let cededServices = Mutex<Set<String>>([])
 
   var key: ResourceKey { ProjectKind.key(of: project, owner: owner) }
@@ -37,6 +46,8 @@ final class Run: Sendable {
     self.project = project
     self.owner = owner
     plan = record.plan ?? .empty
+    let isResumedUndo = plan.failure != nil || (plan.request.action == .undo && plan.revision != nil)
+    undoing = Monitor(isResumedUndo ? .replacingData : .notBegun)
   }
 
   func report(_ event: V1.ComposeRunEvent) { log.update { $0.events.append(event) } }

@@ -42,11 +42,14 @@ struct UndoRun: Sendable {
     let outdated = try await check(targets, among: present)
     try await data?.check()
 
+    run.undoing.update { $0 = .replacingData }
+    try Task.checkCancellation()
     if plan.revision == nil { try await history.beginUndo(to: revision) }
     api.report("returning to revision \(revision.revision)" + (data == nil ? "" : ", with its data"))
     let marks = try await record(outdated, among: present)
     for index in targets.indices { targets[index].update.outdatedMark = marks[targets[index].update.name] }
     try await data?.perform()
+    run.undoing.update { $0 = .replacingServices }
     try await removeLaterPods(present.filter { pod in !targets.contains { $0.update.name == pod.name } })
     try await restoreMissing(of: snapshot, from: trashed)
     var startup = Startup(api, timeout: run.options.timeoutSeconds)

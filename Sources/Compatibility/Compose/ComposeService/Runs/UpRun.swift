@@ -37,7 +37,10 @@ struct UpRun: Sendable {
       try await history.restoreSources()
       throw error
     }
-    guard options.rollback == true, plan.earlierRevision != nil else { throw error }
+    // A rollback must not take back what a later run has deployed.
+    let isLatest = try await records.find(run.key)?.status.history.last?.revision == plan.revision
+    guard options.rollback == true, plan.earlierRevision != nil, isLatest else { throw error }
+    run.undoing.update { $0 = .replacingServices }
     api.warn("\(error.message.prefix { $0 != "\n" }); rolling back")
     let failure = V1.ComposeFailure(code: error.code.rawValue, message: error.message)
     try await history.beginRollback(after: failure)
