@@ -3,7 +3,7 @@
 import json
 
 from chats import FAST
-from node import until
+from node import PATIENCE, until
 from registry_server import Registry, layer
 from webhook import Hook
 
@@ -12,6 +12,8 @@ SERVICE = {
     "command": "sleep 999",
     "stop_signal": "SIGKILL",
     "healthcheck": {"test": "test -e /version && ! grep -q bad /version", "interval": "100ms", "retries": 2},
+    # The timeout that follows from this health check would be half a second.
+    "x-aether": {"rollout": {"timeout": f"{PATIENCE}s"}},
 }
 
 
