@@ -82,7 +82,9 @@ def every_route_that_streams_or_upgrades(node):
         ada.turn("scout", "x" * 900_000)
     # The run lasts as long as the pull of its image, which nobody answers.
     files = [{"path": "compose.yaml", "text": json.dumps({"services": {"web": {"image": address + "/service"}}})}]
-    run = ada.call("POST", "/v1/compose/runs", {"action": "up", "name": "blog", "files": files})["run"]
+    # Another user begins it, since a run of hers would itself end with her revocation.
+    request = {"action": "up", "name": "blog", "files": files}
+    run = User(node, "eve", role="admin").call("POST", "/v1/compose/runs", request, headers={"Aether-Owner": "ada"})["run"]
     parameters = {"kinds": "deployments", "project": "blog", "run": run, "session": session}
     sleep = {"query": "command=sleep&command=999"}
     particulars = {

@@ -99,7 +99,7 @@ final class ProjectRecords: Sendable {
     return try await locks.with(key) {
       var project = try await creates ? findOrAdopt(name, owner: owner) : gateway.store.get(V1.Project.self, key)
       change(&project)
-      try await write(project, by: caller)
+      try await write(project, by: caller, setsSuspend: caller != nil)
       return try await gateway.store.get(V1.Project.self, key)
     }
   }
@@ -129,6 +129,10 @@ final class ProjectRecords: Sendable {
       var project = try await findOrAdopt(deleted.spec.name, owner: key.owner)
       project.spec.sources = deleted.spec.sources
       project.status.history = deleted.status.history
+      // Automatic updates come back suspended, since they would act with the permissions of whoever set them up.
+      project.spec.imageUpdates = deleted.spec.imageUpdates
+      project.spec.git = deleted.spec.git
+      if project.spec.hasAutomaticUpdates { project.spec.suspend = true }
       project.status.record(run)
       try await write(project, by: caller)
       return try await gateway.store.get(key)
@@ -223,9 +227,13 @@ final class ProjectRecords: Sendable {
 
   /// Writes what has changed of a project.
   ///
-  /// - Parameter caller: The user whose quota applies. Without one, the write is for a project that exists already.
-  private func write(_ project: Typed<V1.Project>, by caller: Caller?) async throws {
-    let before = try await find(project.key)
+  /// - Parameters:
+  ///   - caller: The user whose quota applies. Without one, the write is for a project that exists already.
+  ///   - setsSuspend: Whether to write `spec.suspend` too, which a client may have changed since the project was read.
+  private func write(_ changed: Typed<V1.Project>, by caller: Caller?, setsSuspend: Bool = false) async throws {
+    let before = try await find(changed.key)
+    var project = changed
+    if let before, !setsSuspend { project.spec[.suspend] = before.spec[.suspend] }
     var status = project.status
     status.summarize(at: .now())
     status.summarizeUpdates(at: .now())

@@ -6,6 +6,8 @@ import NodeAPI
 extension DeploymentCore {
   /// How long an update waits for a missing secret or config before it is reported as failed.
   private static var missingValueGrace: Duration { .seconds(10) }
+  /// The least time for the first attempt. A rollout's timeout may be far shorter, if it comes from a health check.
+  private static var firstAttemptTime: Duration { .seconds(30) }
 
   /// Follows the preparation of the latest revision. No replica is replaced before that has passed.
   ///
@@ -25,7 +27,8 @@ extension DeploymentCore {
     // Only the leader's own image store says which digest a tag has, so it must pull before the workers do.
     // A new workload has not been observed yet, and learns from the result of the command whether it is in a cluster.
     let needsDigests = observed?.isInCluster ?? true
-    let deadline = max(latest.createdAt, hasFailed ? latest.createdAt : awakeSince ?? view.now) + spec.timeout
+    let timeout = hasFailed ? spec.timeout : max(spec.timeout, Self.firstAttemptTime)
+    let deadline = max(latest.createdAt, hasFailed ? latest.createdAt : awakeSince ?? view.now) + timeout
     let isOverdue = deadline <= view.now
     if outcome == .passed || (!protectsReplicas && (!needsDigests || isOverdue)) {
       revisions.finishPreparation()
