@@ -86,7 +86,10 @@ class Trial:
         }
         client = {"image": "postgres", "entrypoint": ["sleep", str(self.random.randrange(10**6, 10**7))]}
         services = {"db": database | changes, "client": client | {"depends_on": ["db"]}}
-        write(self.node.folder + "/compose.yaml", json.dumps({"name": "shop", "services": services, "volumes": {"data": {}}}))
+        write(
+            self.node.folder + "/compose.yaml",
+            json.dumps({"name": "shop", "services": services, "volumes": {"data": {}}}),
+        )
 
     def kill_daemon_during(self, command):
         client = self.node.spawn(command + " >/dev/null 2>&1")

@@ -144,7 +144,9 @@ def stored_files_are_edited_but_values_stay_secret(node):
     [secret] = source["secrets"]
     [first, _] = status(node)["history"]
     of_first = first["sources"][0]["secrets"] + first["snapshot"]["secrets"]
-    same({item["metadata"]["name"] for item in node.get("secrets")["items"]}, {secret, *of_first, "shop-web-environment"})
+    same(
+        {item["metadata"]["name"] for item in node.get("secrets")["items"]}, {secret, *of_first, "shop-web-environment"}
+    )
     node.apply("Cell", "reader", wait=None, mounts=[{"secret": secret, "target": "/srv"}])
     until(lambda: node.get("cell reader")["status"].get("reason") == "NoSecret")
     changed = node.get("project shop")

@@ -115,7 +115,10 @@ def a_failed_update_rolls_back_the_whole_project(node):
 def a_later_up_takes_over_from_an_undo_that_waits(node):
     start(node)
     migration = SLEEPER | {"command": "sh -c 'test ! -e /volume/hang || sleep 999'", "volumes": ["data:/volume"]}
-    web = SLEEPER | {"volumes": ["data:/volume"], "depends_on": {"migrate": {"condition": "service_completed_successfully"}}}
+    web = SLEEPER | {
+        "volumes": ["data:/volume"],
+        "depends_on": {"migrate": {"condition": "service_completed_successfully"}},
+    }
     compose(node, {"migrate": migration, "web": web})
     node.sh(UP)
     compose(node, {"migrate": migration | {"command": "touch /volume/hang"}, "web": web})
@@ -231,7 +234,10 @@ def a_project_returns_from_the_trash(node):
     same((node.get("secrets")["items"], node.get("projects")["items"]), ([], []))
     node.refuses("aether trash restore project/shop --as other", "not possible for a project")
     node.sh("aether trash restore project/shop")
-    same((inside(node, "shop-db", "cat /volume/a /note"), inside(node, "shop-web", "echo $API_TOKEN")), ("rows\nmine", "word"))
+    same(
+        (inside(node, "shop-db", "cat /volume/a /note"), inside(node, "shop-web", "echo $API_TOKEN")),
+        ("rows\nmine", "word"),
+    )
     same(trash(node), [])
     assert "pod shop-db unchanged" in node.result(UP + " 2>&1").stdout
 
