@@ -336,6 +336,8 @@ components:
         author: {type: string}
         cause: {type: string}
         outcome: {type: string, enum: [deploying, complete, failed]}
+        run: {type: string, description: "The id of the run of up that has deployed it"}
+        commit: {type: string, description: "The commit of the followed repository"}
         restores: {type: integer, description: "The earlier revision that this one has returned to"}
         images: {type: object, additionalProperties: {type: string}, description: "The image of each service, as NAME@DIGEST"}
         sources: {type: array, items: {type: object}, description: "The project's spec.sources"}

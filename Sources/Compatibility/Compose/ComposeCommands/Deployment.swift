@@ -100,7 +100,7 @@ struct Deployment: Sendable {
 extension Project {
   /// Returns the name of a volume's resource, or the absolute form of a path, given either as a Compose file writes it.
   fileprivate func resolveData(_ text: String) -> String {
-    if text.hasPrefix("/") || text.hasPrefix(".") { return Paths.resolved(text, in: directory) }
+    if text.contains("/") || text.hasPrefix(".") { return Paths.resolved(text, in: directory) }
     return declarations["volumes"]?[text]?["name"]?.text.map(Names.resource) ?? text
   }
 }

@@ -39,8 +39,8 @@ enum RevisionCommands {
   static let undo = Command(
     "undo", "Return the whole project to an earlier revision, with its images, settings and secrets",
     discussion: """
-      Your local files stay as they are, so the next up deploys them again.
-      With --data, all services stop, and what they have written since up --save-data goes to the trash.
+      It does not edit your Compose file, so the next up deploys that again. With --data, all services stop,
+      and what has been written to their volumes and directories since up --save-data goes to the trash.
       """,
     options: [
       .value("to", nil, "REVISION", "Revision to return to [default: the last complete one before]"),

@@ -235,7 +235,16 @@ def polling_and_the_webhook(node):
         same(notify(node, headers, body), 202)
         until(lambda latest=latest: result(node, "git")["commit"] == latest)
 
-    node.sh(f"aether compose -p shop follow {repository.url} --interval 5s; aether compose -p shop stop")
+    node.sh("aether compose -p shop undo")
+    undone = result(node, "git")
+    same(notify(node, {"X-Gitlab-Token": TOKEN}), 202)
+    until(lambda: result(node, "git")["checkedAt"] != undone["checkedAt"])
+    same((version(node, "web"), undone["rejectedCommit"], result(node, "git").get("failure")), ("2", latest, None))
+    assert f"commit {undone['commit'][:12]}" in node.sh("aether compose -p shop history")
+
+    node.sh(f"aether compose -p shop follow {repository.url} --interval 5s")
+    until(lambda: result(node, "git")["commit"] == latest)
+    node.sh("aether compose -p shop stop")
     same(notify(node, {"X-Gitlab-Token": TOKEN}), 401)
     latest = commit(4)
     until(lambda: "while the project is stopped" in result(node, "git").get("message", ""))

@@ -58,7 +58,7 @@ def undo_returns_images_settings_secrets_and_services(node):
     start(node)
     compose(node, {"web": SLEEPER | {"environment": {"API_TOKEN": "first", "MODE": "a"}}, "old": SLEEPER})
     node.sh(UP)
-    node.refuses(UNDO, "no earlier complete revision")
+    node.refuses(UNDO, "no other complete revision")
     node.sh(UP)
     same(history(node), [("up", "complete")])
     inside(node, "shop-old", "echo mine >/note")
@@ -169,12 +169,39 @@ def an_update_is_refused_if_data_cannot_be_saved(node):
     node.sh("aether run -d --name guest -v shop-data:/v -v $PWD/shop/files:/f box sleep 999")
     node.refuses(UP + " --save-data", "volume shop-data: cell guest writes to it too")
     node.refuses(UP + " --save-data --except data", "a workload outside the application writes there too")
-    node.refuses(UP + " --save-data --except typo", "which nothing writes to")
+    node.refuses(UP + " --save-data --except typo", "which no service mounts")
     same((inside(node, "shop-db", "echo $V"), history(node), trash(node)), ("1", [("up", "complete")], []))
 
     node.sh(UP + " --save-data --except data --except ./files; aether trash purge --all")
     node.refuses(UNDO + " --data", "its copy is no longer in the trash")
     same(inside(node, "shop-db", "echo $V"), "2")
+
+
+@scenario
+def an_exception_leaves_out_one_mount(node):
+    start(node)
+    compose(node, {"web": SLEEPER | {"volumes": [".:/app"]}, "db": SLEEPER | {"volumes": ["./files:/directory"]}})
+    node.sh(f"echo rows >shop/files/a; {UP}")
+    assert "holds the Compose file" in node.result(UP + " --save-data").stderr
+    node.refuses(UP + " --save-data --except files/", "around it is saved as a whole")
+    node.sh(f"{UP} --save-data --except .; echo later | tee files/a code; {UNDO} --data")
+    same(node.sh("cat shop/files/a shop/code"), "rows\nlater")
+
+
+@scenario
+def a_failed_revision_stays_failed(node):
+    start(node)
+    compose(node, {"web": SLEEPER | {"environment": {"V": "1"}}})
+    node.sh(UP)
+    sick = {"healthcheck": {"test": ["CMD", "false"], "interval": "100ms", "retries": 1}}
+    compose(node, {"web": SLEEPER | sick})
+    node.refuses(UP + " --wait", "not healthy")
+    node.sh(UP)
+    same(history(node), [("up", "complete"), ("up", "failed")])
+    compose(node, {"web": SLEEPER | sick | {"environment": {"V": "3"}}})
+    node.refuses(UP + " --rollback", "try aether compose undo")
+    node.sh(UNDO)
+    same(inside(node, "shop-web", "echo $V"), "1")
 
 
 @scenario

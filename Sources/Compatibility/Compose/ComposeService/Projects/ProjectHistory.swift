@@ -43,8 +43,8 @@ extension V1.Project.Status {
     if self[revision: plan.revision]?.outcome == .deploying {
       self[revision: plan.revision]?.outcome = hasSucceeded ? .complete : .failed
     }
-    // An `up` of everything that needs no change and succeeds shows that the revision works after all.
-    let isWholeUp = plan.request.action == .up && plan.request.services.isEmpty
+    // An `up` of everything that needs no change and finds it healthy shows that the revision works after all.
+    let isWholeUp = plan.request.action == .up && plan.request.services.isEmpty && plan.request.wait == true
     if hasSucceeded, isWholeUp, plan.revision == nil, let last = history.last, last.outcome == .failed {
       self[revision: last.revision]?.outcome = .complete
     }
@@ -58,9 +58,9 @@ extension V1.Project.Status {
     let target =
       number == nil ? defaultForUndo(among: earlier, withData: withData) : earlier.last { $0.revision == number }
     guard let target else {
-      let wanted = number.map { "revision \($0)" } ?? "complete revision"
+      let wanted = number.map { "earlier revision \($0)" } ?? "other complete revision"
       let others = earlier.isEmpty ? "" : "; choose with --to: " + Self.numbers(of: earlier)
-      throw APIError(.notFound, "the project has no earlier \(wanted) to return to\(others)")
+      throw APIError(.notFound, "the project has no \(wanted) to return to\(others)")
     }
     guard withData, target.data == nil else { return target }
     let saved = earlier.filter { $0.data != nil }
@@ -72,7 +72,7 @@ extension V1.Project.Status {
     guard let current = history.last else { return nil }
     // After an undo, the user may try again, or find that the data is needed too.
     if let restored = earlier.last(where: { $0.revision == current.restores }),
-      withData ? restored.data != nil : current.outcome != .complete
+      withData ? restored.data != nil : current.outcome != .complete && restored.outcome == .complete
     {
       return restored
     }

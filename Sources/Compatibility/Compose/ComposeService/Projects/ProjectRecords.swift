@@ -206,10 +206,10 @@ final class ProjectRecords: Sendable {
     }
   }
 
-  /// Returns the image that each service of a project runs.
+  /// Returns the image that was last deployed for each service of a project.
   func images(of name: String, owner: String) async throws -> Members<String> {
-    let images = try await pods(of: name, owner: owner).flatMap(Snapshot.images)
-    return Members(sorting: Dictionary(images) { first, _ in first })
+    let images = try await pods(of: name, owner: owner).flatMap(Self.images)
+    return Members(sorting: Dictionary(images.map { ($0.service, $0.image) }) { first, _ in first })
   }
 
   /// Gives a resource to each project that has only pods, as those of version 0.2.0 do.
@@ -282,6 +282,16 @@ final class ProjectRecords: Sendable {
 
   static func services(of pod: Resource) -> [String] {
     (pod.metadata.annotations[Names.servicesAnnotation] ?? "").split(separator: " ").map(String.init)
+  }
+
+  /// Returns the image of each service of a pod, as `NAME@DIGEST` if its digest is known.
+  private static func images(of pod: Resource) -> [(service: String, image: String)] {
+    let containers = V1.Pod.Spec(pod.spec).containers
+    let digests = (pod.metadata.annotations[Names.imagesAnnotation] ?? "").split(separator: " ")
+    return zip(services(of: pod), containers.indices).map { service, index in
+      let name = containers[index].image ?? ""
+      return (service, name.contains("@") || digests.count != containers.count ? name : "\(name)@\(digests[index])")
+    }
   }
 
   static func newID() -> String { Hex.encode(SecureRandom.bytes(6)) }

@@ -48,18 +48,6 @@ struct Snapshot: Sendable {
     }
     return running
   }
-
-  /// Returns the image of each service that a pod runs, as `NAME@DIGEST` if its digest is known.
-  static func images(of pod: Resource) -> [String: String] {
-    let running = asRunning(pod, [])
-    let digests = running.metadata.pinnedImages
-    var images: [String: String] = [:]
-    for (service, container) in zip(ProjectRecords.services(of: pod), V1.Pod.Spec(running.spec).containers) {
-      guard let name = container.image else { continue }
-      images[service] = name.contains("@") ? name : name + (digests[name].map { "@" + $0 } ?? "")
-    }
-    return images
-  }
 }
 
 extension ResourceStore {

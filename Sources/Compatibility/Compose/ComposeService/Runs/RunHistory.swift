@@ -60,6 +60,7 @@ struct RunHistory: Sendable {
       if let data { project.status[revision: earlier]?.data = data }
       let number = project.status.addRevision(
         cause: run.record.action, author: run.record.author, sources: project.spec.sources)
+      project.status[revision: number]?.run = run.record.id
       project.status.changePlan(of: run.record.id) {
         $0.revision = number
         $0.earlierRevision = earlier
@@ -72,13 +73,21 @@ struct RunHistory: Sendable {
     try await change { project in
       _ = try await takeSnapshot(of: &project, evenIfFailed: false)
       beginReturn(of: &project, to: target, cause: "undo")
+      // The commit that is undone counts as rejected, so that the next fetch does not deploy it again.
+      guard var git = project.status.git else { return }
+      git.rejectedCommit = git.rejectedCommit ?? git.commit
+      git.commit = target.commit
+      project.status.git = git
     }
   }
 
   /// Marks the run's revision as failed, and begins one with the files of the revision before it.
   func beginRollback(after failure: V1.ComposeFailure) async throws {
-    let target = try await revision(plan().earlierRevision)
+    let plan = try await plan()
+    let target = try await revision(plan.earlierRevision)
+    let images = try await records.images(of: run.project, owner: run.owner)
     try await change { project in
+      project.status[revision: plan.revision]?.images = images
       project.status.endRevision(of: run.record.id, hasSucceeded: false)
       beginReturn(of: &project, to: target, cause: "rollback")
       // Further lines are from a service's log, which not everybody who sees the project may read.
@@ -93,6 +102,7 @@ struct RunHistory: Sendable {
       cause: "\(cause) to \(target.revision)", author: run.record.author, sources: target.storedSources,
       keeping: target.revision)
     project.status[revision: number]?.restores = target.revision
+    project.status[revision: number]?.commit = target.commit
     project.status.changePlan(of: run.record.id) { $0.revision = number }
   }
 
@@ -119,9 +129,11 @@ struct RunHistory: Sendable {
     if project.status.history.isEmpty { project.recordExistingRevision() }
     let number = project.status.history.last?.revision
     let stored = try await records.vault.save({ snapshot.json }, of: run.key, by: nil)
-    let images = try await records.images(of: run.project, owner: run.owner)
     project.status[revision: number]?.snapshot = stored
-    project.status[revision: number]?.images = images
+    if project.status[revision: number]?.images.isEmpty == true {
+      let images = try await records.images(of: run.project, owner: run.owner)
+      project.status[revision: number]?.images = images
+    }
     return number
   }
 
@@ -140,11 +152,15 @@ struct RunHistory: Sendable {
     } catch let error as APIError where error.code != .invalid {
       throw APIError(
         error.code,
-        "nothing was updated, since the data cannot be saved: \(error.message); --except leaves out a volume or path")
+        "nothing was updated, since the data cannot be saved: \(error.message); --except leaves out a volume or a mounted path")
     }
     api.report(
       copies.isEmpty
         ? "the services write to no volume or host path" : "saved " + copies.map(\.title).joined(separator: ", "))
+    let files = try await records.find(run.key)?.spec.sources.flatMap(\.files) ?? []
+    for copy in copies where files.contains(where: { $0.lies(in: copy.name) }) {
+      api.warn("\(copy.name) holds the Compose file, so returning to this data also takes back your own changes there")
+    }
     return V1.ProjectData(
       savedAt: .now(), copies: copies.map { .init(id: $0.id, kind: $0.kind, name: $0.name, node: $0.node) })
   }

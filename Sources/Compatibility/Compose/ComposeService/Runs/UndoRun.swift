@@ -78,7 +78,13 @@ struct UndoRun: Sendable {
     var later = Dictionary(present.map { ($0.name, $0) }) { $1 }
     var outdated: [String: String] = [:]
     for target in targets where !target.isInTrash {
-      let change = try await target.update.plannedChange(to: later.removeValue(forKey: target.update.name))
+      let change: PodChange
+      do { change = try await target.update.plannedChange(to: later.removeValue(forKey: target.update.name)) } catch let
+        error as APIError where error.field?.hasSuffix(Metadata.pinnedImagesAnnotation) == true
+      {
+        let images = target.pod.metadata.pinnedImages.map { "\($0.key)@\($0.value)" }.sorted().joined(separator: ", ")
+        throw APIError(error.code, "an image of pod \(target.update.name) is no longer on the node; pull or load \(images)")
+      }
       if case .replaced(let pod) = change { outdated[pod.name] = pod.revisionMark }
     }
     let gateway = records.gateway

@@ -55,7 +55,8 @@ struct UpRun: Sendable {
       try await history.completeRevision()
     } catch {
       try Task.checkCancellation()
-      outcome = "its rollback has failed too (\(APIError(wrapping: error).message.prefix { $0 != "\n" }))"
+      let reason = APIError(wrapping: error).message.prefix { $0 != "\n" }
+      outcome = "its rollback has failed too (\(reason)), so try aether compose undo"
     }
     throw APIError(APIError.Code(rawValue: failure.code) ?? .internal, "\(outcome): \(failure.message)")
   }

@@ -150,6 +150,9 @@ struct UpdateLoop: Sendable {
     try Task.checkCancellation()
     try await updater.records.edit(name, owner: owner) { project in
       project.status.update = nil
+      let number = project.status.history.last { $0.run == update.run }?.revision
+      project.status[revision: number]?.cause = update.commit.map { "commit \($0.prefix(12))" } ?? "newer image"
+      project.status[revision: number]?.commit = update.commit
       if let commit = update.commit {
         project.status.git?.noteDeployment(of: commit, failure: failure)
         // The commit has replaced or removed the services of all earlier files.

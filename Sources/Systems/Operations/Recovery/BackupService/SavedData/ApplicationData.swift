@@ -27,11 +27,7 @@ struct ApplicationData: Sendable {
   /// - Parameter excepted: The names of volumes, and the host paths, that are left out.
   func saveRequests(except excepted: [String]) async throws -> [String?: SaveRequest] {
     let volumes = Set(members.flatMap(writtenVolumes)).sorted()
-    let paths = members.flatMap(writtenHostPaths)
-    for name in excepted where !volumes.contains(name) && !paths.contains(where: { $0.lies(in: name) }) {
-      let accepted = (volumes + Set(paths).sorted()).joined(separator: ", ")
-      throw APIError.invalid("except", "has \"\(name.prefix(80))\", which nothing writes to", accepted: accepted)
-    }
+    try Self.check(excepted, volumes: volumes, paths: Set(members.flatMap(writtenHostPaths)))
     var requests: [String?: SaveRequest] = [:]
     let empty = SaveRequest(owner: caller.user, cells: cellUIDs)
     for cell in cells where gateway.membership.node == nil || cell.metadata.node != nil {
@@ -44,7 +40,7 @@ struct ApplicationData: Sendable {
     for member in members {
       // A pod that is not placed yet may use its paths on any of the application's nodes.
       let nodes = member.kind == V1.Cell.kind ? [node(of: member)] : Array(requests.keys)
-      for path in writtenHostPaths(of: member) where !excepted.contains(where: path.lies) {
+      for path in writtenHostPaths(of: member) where !excepted.contains(path) {
         let mounted = MountedHostPath(path: path, user: member.title, limit: member.metadata.pathLimit)
         for node in nodes { requests[node]?.hostPaths.append(mounted) }
       }
@@ -54,6 +50,18 @@ struct ApplicationData: Sendable {
       requests[node(of: volume), default: empty].volumes.append(name)
     }
     return requests
+  }
+
+  /// Throws unless each exception names a volume or a mounted path that can be left out by itself.
+  private static func check(_ excepted: [String], volumes: [String], paths: Set<String>) throws(APIError) {
+    for name in excepted where !volumes.contains(name) {
+      guard paths.contains(name) else {
+        let accepted = (volumes + paths.sorted()).joined(separator: ", ")
+        throw .invalid("except", "has \"\(name.prefix(200))\", which no service mounts for writing", accepted: accepted)
+      }
+      guard let outer = paths.subtracting(excepted).first(where: name.lies) else { continue }
+      throw .invalid("except", "has \(name), but \(outer) around it is saved as a whole", accepted: "both, or neither")
+    }
   }
 
   /// Returns a volume unless it has no files yet. It throws if the volume cannot be saved.
