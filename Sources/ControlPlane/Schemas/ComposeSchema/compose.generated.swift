@@ -401,25 +401,31 @@ extension V1 {
   public struct ProjectRevision: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(revision: Int64, createdAt: Timestamp, author: String? = nil, cause: String, outcome: V1.ProjectRevision.Outcome, restores: Int64? = nil, images: Members<String>? = nil, sources: [JSON]? = nil, snapshot: V1.ProjectSnapshot? = nil, data: V1.ProjectData? = nil) {
+    public init(revision: Int64, createdAt: Timestamp, author: String? = nil, cause: String, outcome: V1.ProjectRevision.Outcome, run: String? = nil, commit: String? = nil, restores: Int64? = nil, images: Members<String>? = nil, sources: [JSON]? = nil, snapshot: V1.ProjectSnapshot? = nil, data: V1.ProjectData? = nil) {
       object = [:]
       object.add("revision", revision)
       object.add("createdAt", createdAt)
       object.add("author", author)
       object.add("cause", cause)
       object.add("outcome", outcome)
+      object.add("run", run)
+      object.add("commit", commit)
       object.add("restores", restores)
       object.add("images", images)
       object.add("sources", sources)
       object.add("snapshot", snapshot)
       object.add("data", data)
     }
-    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, author, cause, outcome, restores, images, sources, snapshot, data }
+    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, author, cause, outcome, run, commit, restores, images, sources, snapshot, data }
     public var revision: Int64 { get { object.value("revision", or: nil) } set { object.set("revision", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var author: String? { get { object.value("author") } set { object.set("author", newValue) } }
     public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
     public var outcome: V1.ProjectRevision.Outcome { get { object.value("outcome", or: nil) } set { object.set("outcome", newValue) } }
+    /// The id of the run of up that has deployed it
+    public var run: String? { get { object.value("run") } set { object.set("run", newValue) } }
+    /// The commit of the followed repository
+    public var commit: String? { get { object.value("commit") } set { object.set("commit", newValue) } }
     /// The earlier revision that this one has returned to
     public var restores: Int64? { get { object.value("restores") } set { object.set("restores", newValue) } }
     /// The image of each service, as NAME@DIGEST

@@ -152,7 +152,8 @@ struct RunHistory: Sendable {
     } catch let error as APIError where error.code != .invalid {
       throw APIError(
         error.code,
-        "nothing was updated, since the data cannot be saved: \(error.message); --except leaves out a volume or a mounted path")
+        "nothing was updated, since the data cannot be saved: \(error.message); --except leaves out a volume or a mounted path"
+      )
     }
     api.report(
       copies.isEmpty

@@ -83,7 +83,8 @@ struct UndoRun: Sendable {
         error as APIError where error.field?.hasSuffix(Metadata.pinnedImagesAnnotation) == true
       {
         let images = target.pod.metadata.pinnedImages.map { "\($0.key)@\($0.value)" }.sorted().joined(separator: ", ")
-        throw APIError(error.code, "an image of pod \(target.update.name) is no longer on the node; pull or load \(images)")
+        throw APIError(
+          error.code, "an image of pod \(target.update.name) is no longer on the node; pull or load \(images)")
       }
       if case .replaced(let pod) = change { outdated[pod.name] = pod.revisionMark }
     }
