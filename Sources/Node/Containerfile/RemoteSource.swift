@@ -8,12 +8,13 @@ public struct RemoteSource: Sendable, Equatable {
     public var ref: String
     /// The folder of the repository to add. If it is empty, the whole repository is added.
     public var folder: String
-    public var keepsGitFolder = false
+    public var keepsGitFolder: Bool
     public var hasSubmodules: Bool
 
-    public init(ref: String = "HEAD", folder: String = "", hasSubmodules: Bool = true) {
+    public init(ref: String = "HEAD", folder: String = "", keepsGitFolder: Bool = false, hasSubmodules: Bool = true) {
       self.ref = ref
       self.folder = folder
+      self.keepsGitFolder = keepsGitFolder
       self.hasSubmodules = hasSubmodules
     }
   }
