@@ -412,7 +412,7 @@ public struct ControlCore: Sendable {
       parent: entry.parentKey.flatMap { uids[$0] }.flatMap { entries[$0]?.summary },
       children: (children[resource.key] ?? []).compactMap { entries[$0]?.summary },
       portHolder: ports.holder(before: uid).map { holder in
-        PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
+        PortHolder(port: holder.port, key: holder.group ?? entries[holder.workload]?.resource?.key)
       }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] },
       workload: entry.references.isEmpty ? nil : workload(of: resource.key))
     var plan: Plan

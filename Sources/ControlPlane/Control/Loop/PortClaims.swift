@@ -60,8 +60,8 @@ struct PortClaims: Sendable {
     return others.sorted()
   }
 
-  /// The first port of a workload that another one declared earlier.
-  func holder(before workload: WorkloadID) -> (workload: WorkloadID, port: HostPort)? {
+  /// The first port of a workload that another one declared earlier, with that workload and its group.
+  func holder(before workload: WorkloadID) -> (workload: WorkloadID, group: ResourceKey?, port: HostPort)? {
     for mine in claims[workload] ?? [] {
       func isOurs(_ other: Entry) -> Bool {
         other.workload == workload || (mine.group != nil && other.claim.group == mine.group)
@@ -72,7 +72,7 @@ struct PortClaims: Sendable {
         .min(by: <)
       guard let first else { continue }
       if let earlier = all.first(where: { !isOurs($0) && ($0.claim.declaredAt, $0.workload) < first }) {
-        return (earlier.workload, mine.port)
+        return (earlier.workload, earlier.claim.group, mine.port)
       }
     }
     return nil
