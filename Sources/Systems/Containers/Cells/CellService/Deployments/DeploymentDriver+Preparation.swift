@@ -60,7 +60,9 @@ extension DeploymentDriver {
     } catch let obstacle as UpdateChecks.Obstacle {
       return .failed(obstacle.message)
     } catch {
-      return .failed(APIError(wrapping: error).message)
+      let cause = APIError(wrapping: error)
+      // A node that does not answer, as after a change of the leader, says nothing about the revision.
+      return cause.code == .unavailable ? .running : .failed(cause.message)
     }
   }
 

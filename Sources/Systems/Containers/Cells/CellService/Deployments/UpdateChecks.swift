@@ -48,7 +48,7 @@ struct UpdateChecks: Sendable {
 
   /// Makes one attempt. The cheap checks come first.
   ///
-  /// - Throws: An ``Obstacle``, or an error of the store.
+  /// - Throws: An ``Obstacle``, or an error of the store or of a node that does not answer.
   func run(_ request: PreparationRequest, _ command: DeploymentCommand, pins: ImagePins?, _ gateway: Gateway)
     async throws
   {
@@ -99,6 +99,7 @@ struct UpdateChecks: Sendable {
     } catch let error as APIError {
       // A node of an earlier version does not have the call.
       if error.code == .notFound { return }
+      if error.code == .unavailable { throw error }
       throw Obstacle(message: place + error.message)
     }
     if let message = answer.stringValue { throw Obstacle(message: place + message.prefix(500)) }
