@@ -124,7 +124,7 @@ def a_later_up_takes_over_from_an_undo_that_waits(node):
     compose(node, {"migrate": migration | {"command": "touch /volume/hang"}, "web": web})
     node.sh(UP)
     undo = node.spawn(UNDO + " 2>/dev/null")
-    until(lambda: node.succeeds("aether exec shop-migrate -- pgrep sleep"))
+    until(lambda: node.succeeds("aether exec shop-migrate/v3-1/migrate -- true"))
     node.sh(UP)
     assert undo.wait() != 0
     same(history(node)[2:], [("undo to 1", "failed"), ("up", "complete")])
