@@ -51,6 +51,9 @@ def pods(node, user):
     assert "hostname" not in node.get("pod shop")["spec"]
     user.press("Scale")
     page.get_by_role("spinbutton", name="Replicas").fill("2")
+    page.get_by_role("dialog").get_by_role("button", name="Scale", exact=True).press("Enter")
+    expect(page.get_by_role("dialog")).to_contain_text("a second writer can destroy its data")
+    page.get_by_role("checkbox", name="Let them write to the same volumes").check()
     submit(page, "Scale")
     expect(page.locator(".figure").first).to_have_text("Ready2 of 2")
     check(user, "pod")
