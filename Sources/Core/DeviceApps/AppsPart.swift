@@ -21,6 +21,8 @@ public final class AppsPart: AppInstaller {
   var painter: App?
   let panel: Panel?
   var buttons: Buttons
+  /// The host functions of optional features. Add them before the device starts.
+  public var providers: [any NativeProvider] = []
   /// The store of an app while it is being loaded.
   var loadingStore: Store?
   /// The free RAM that the last allocation required.
