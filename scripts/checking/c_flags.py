@@ -39,6 +39,8 @@ def musl_flags() -> list[str]:
 def flags_for(file: ProjectFile) -> list[str]:
     if file.matches("Firmware/Device/Ports/*/*"):
         return firmware_flags(Path(file.path).parts[3])
+    if file.matches("Firmware/Device/Features/bluetooth/*"):
+        return firmware_flags("mps2-an386", "apps bluetooth")
     if file.matches("Firmware/Device/Features/radio/*"):
         return firmware_flags("mps2-an386", "apps radio")
     if file.matches("Firmware/*"):

@@ -9,6 +9,13 @@ import Network
 import Port
 import Update
 
+#if HAS_HID || HAS_BLUETOOTH
+  import DeviceHID
+#endif
+#if HAS_BLUETOOTH
+  import DeviceRadios
+#endif
+
 /// SMP requests that lwIP has delivered during `network_poll`.
 private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes: [UInt8])] = []
 
@@ -29,8 +36,8 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     #if HAS_APPS
       var limits = AppLimits()
       limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
-      let apps: (any AppInstaller)? = AppsPart(
-        device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
+      let appsPart = AppsPart(device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
+      let apps: (any AppInstaller)? = appsPart
     #else
       let apps: (any AppInstaller)? = nil
     #endif
@@ -47,6 +54,21 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     #endif
     if let updates { device.add(updates) }
     if let management { device.add(management) }
+    #if HAS_WIFI
+      device.add(WiFi.shared.part(for: device))
+    #endif
+    #if HAS_APPS && (HAS_HID || HAS_BLUETOOTH)
+      let hid = HIDPart(device, apps: appsPart)
+      device.add(hid)
+    #endif
+    #if HAS_HID
+      hid.usb = USBHID.shared
+    #endif
+    #if HAS_BLUETOOTH && HAS_APPS
+      addBluetooth(to: device, updates: updates).offer(to: appsPart, hid: hid)
+    #elseif HAS_BLUETOOTH
+      addBluetooth(to: device, updates: updates)
+    #endif
     device.add(BoardPart(device))
     device.start()
     if let crash = BoardPart.lastCrash { device.event("crash", crash) }

@@ -23,6 +23,9 @@ OPTIONAL port_app_area port_app_flash(void) { return (port_app_area){0}; }
 
 OPTIONAL const char *port_clock_source(void) { return NULL; }
 OPTIONAL uint32_t port_serial_count(void) { return 2; }
+OPTIONAL bool port_module_uart_open(uint32_t baud) { return false; }
+OPTIONAL size_t port_module_uart_read(uint8_t *bytes, size_t count) { return 0; }
+OPTIONAL size_t port_module_uart_write(const uint8_t *bytes, size_t count) { return 0; }
 OPTIONAL bool port_ethernet_start(uint8_t address[6]) { return false; }
 OPTIONAL size_t port_ethernet_receive(uint8_t *frame, size_t capacity) { return 0; }
 OPTIONAL bool port_ethernet_send(const uint8_t *frame, size_t count) { return false; }

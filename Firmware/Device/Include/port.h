@@ -17,6 +17,7 @@ typedef struct {
 } port_region;
 
 enum { FILE_BIN, FILE_HEX };
+enum { NETWORK_NONE, NETWORK_ETHERNET, NETWORK_WIFI };
 #define PORT_MARK "Aether board 1\0"
 
 // `aether firmware` finds this in the code by its mark, so that images name their board.
@@ -26,6 +27,7 @@ typedef struct {
   char name[32];
   // What the board's programmer takes: FILE_BIN, FILE_HEX, or the family of a UF2 file.
   uint32_t file;
+  // One of the constants NETWORK_*.
   uint32_t has_network;
   // Where the processor sees offset 0 of the flash, and how much from there on a programmer can write.
   uint32_t address, programmable;
@@ -77,6 +79,34 @@ uint32_t port_serial_count(void);
 size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count);
 // Waits while the buffer is full. Drops the bytes if the line does not take any.
 void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count);
+
+// A second UART, for a Wi-Fi or Bluetooth module: 8N1 with RTS and CTS. CTS is pulled low, so that a missing module blocks
+// nothing. These functions are optional, and none of them waits. Bytes that arrive end `port_sleep`.
+
+// Takes the UART's pins, sets its speed and empties both buffers. It can be called again. Returns false if there is no such UART,
+// or it cannot run at that speed.
+bool port_module_uart_open(uint32_t baud);
+// Returns how many bytes there were.
+size_t port_module_uart_read(uint8_t *bytes, size_t count);
+// Returns how many of the bytes the buffer has taken. An empty buffer takes at least 2048.
+size_t port_module_uart_write(const uint8_t *bytes, size_t count);
+
+// A HID interface on USB, for the feature `hid`. A port that has it sets `has_usb_hid` in its port.sh.
+
+typedef struct {
+  // The report descriptor, which stays valid.
+  const uint8_t *descriptor;
+  size_t descriptor_size;
+  // These serve the host's requests, outside of interrupt handlers. Their reports do not start with the ID.
+  size_t (*get_report)(uint8_t id, bool is_output, uint8_t *bytes, size_t capacity);
+  void (*set_report)(uint8_t id, const uint8_t *bytes, size_t count);
+} port_hid_interface;
+
+// Is called before the first `port_serial_read`.
+void port_hid_start(port_hid_interface interface);
+bool port_hid_is_connected(void);
+// Sends an input report that starts with its ID. Returns false while the host has not fetched the previous one.
+bool port_hid_send(const uint8_t *report, size_t count);
 
 // NOR flash, written in units of 8 bytes. Callers check the range, and never change the bootloader and its keys. Images are
 // written in order, in multiples of 1 KiB but for the end.

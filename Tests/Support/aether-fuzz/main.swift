@@ -1,4 +1,5 @@
 // Fuzz targets for libFuzzer; scripts/testing/fuzz builds and runs them. Without $TARGET it prints their names.
+import BluetoothBench
 import Bytes
 import CoAP
 import Consensus
@@ -137,6 +138,12 @@ enum Targets {
       guard let written = CoAPMessage(bytes)?.bytes else { return }
       precondition(CoAPMessage(written)?.bytes == written)
     },
+    // The samples have a request for an attribute, a request to pair, and an advertisement.
+    "bluetooth-attributes": Target(
+      sample: [0, 7, 0x08, 1, 0, 0xFF, 0xFF, 0x03, 0x28], run: { BluetoothBench.withstand($0) }),
+    "bluetooth-pairing": Target(sample: [2, 7, 0x01, 4, 0, 0x0D, 16, 2, 2], run: { BluetoothBench.withstand($0) }),
+    "bluetooth-events": Target(
+      sample: [4, 14, 0x3E, 2, 1, 0, 1, 1, 2, 3, 4, 5, 6, 1, 9, 0xCE], run: { BluetoothBench.withstand($0) }),
     "dns": Target(
       sample: [
         0, 1, 1, 0, 0, 1, 0, 1, 0, 0, 0, 0, 1, 0x61, 0, 0, 1, 0, 1, 0xC0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 1, 2, 3, 4,
@@ -148,6 +155,8 @@ enum Targets {
     "fixed-address": Target(sample: Array("10.0.0.7/24,10.0.0.1,10.0.0.2".utf8), run: readFixedAddress),
     "mesh": Target(sample: [44, 1, 1, 5] + repeatElement(0, count: 41), run: receiveMeshFrames),
     "checkpoint": Target(sample: [UInt8](repeating: 0, count: 42), run: readCheckpoint),
+    "esp-at": Target(sample: moduleOutputSample, run: readModuleOutput),
+    "link-broker": Target(sample: [0x20, 2, 0, 0, 0x90, 3, 0, 1, 0, 0x30, 4, 0, 1, 97, 7], run: readBrokerPackets),
     "swarm": Target(sample: [1] + repeatElement(0, count: 400)) { bytes in
       guard let message = Consensus.Message(bytes: bytes, in: cluster) else { return }
       precondition(message.bytes == bytes)
