@@ -7,7 +7,9 @@ import Flash
 /// reads.
 extension Device {
   /// Those that decide whether the server is reached.
-  private static var linkSettings: [StaticString] { ["server", "protocol", "encoding", "ip", "wifi.ssid", "secret.wifi"] }
+  private static var linkSettings: [StaticString] {
+    ["server", "protocol", "encoding", "ip", "wifi.ssid", "secret.wifi"]
+  }
   private static var fallbackName: [UInt8] { .text("sys.fallback") }
 
   public func setting(_ name: StaticString) -> [UInt8]? { settings[[UInt8](name)] }
