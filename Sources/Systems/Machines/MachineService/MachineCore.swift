@@ -64,6 +64,8 @@ struct MachineCore: WorkloadCore {
     case (_, .paused): return .pause
     default: break
     }
+    // This comes first, so that a size that is refused does not keep former clients of the API admitted.
+    if record.identityVersion != spec.identity.version { return .setUpIdentity(key, spec) }
     let (booted, wanted) = (record.boot ?? .init(), spec.boot)
     if differs(MachineSpec.Label.devices) || wanted.memoryBytes > booted.memoryBytes
       || wanted.cpuCount > booted.cpuCount || spec.ownDiskBytes > record.diskBytes
