@@ -21,6 +21,7 @@ struct CertificateFile: Sendable {
   func write(_ content: [UInt8]?) throws {
     if let content { return try Files.replace(path, with: content, mode: 0o600) }
     guard unlink(path) == 0 || errno == ENOENT else { throw SystemError("remove", path, errno: errno) }
+    try Files.sync(directory: String(path[...(path.lastIndex(of: "/") ?? path.startIndex)]))
   }
 
   /// The device's certificate, followed by that of the CA.

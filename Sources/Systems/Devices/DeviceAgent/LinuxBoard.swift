@@ -22,6 +22,8 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
 
   /// Written before the first start.
   var settings: [DataItem.Member] = []
+  /// Whether the enrolment that the first start begins uses mutual TLS, or `nil` if it begins none.
+  var enrolsWithMutualTLS: Bool?
   var console: SerialPort?
   var bluetoothPeer: Connection?
   private(set) var smp: SMPServer?
@@ -39,6 +41,7 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
   /// The host's time of day at the device's reset, in milliseconds, when it was last passed on.
   private var hostEpoch: Int64?
   private let certificate: CertificateFile?
+  private var hasStarted = false
   private var watchdogFedAt = MonotonicInstant(nanoseconds: 0)
 
   init(folder: String, flash: FileFlash, peripherals: LinuxPeripherals, ways: LinkWays, loop: EventLoop) {
@@ -56,10 +59,7 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
   override func boot() throws { try flashFile.explainingFailure { try super.boot() } }
 
   override func prepare(_ device: Device, image: FirmwareImage) throws {
-    if case .failed(_, let reason) = device.configure(settings) {
-      throw AgentError(.invalid, String(decoding: reason, as: UTF8.self))
-    }
-    settings = []
+    if !hasStarted { try prepareFirstStart(of: device) }
     hostEpoch = nil
     followHostClock(device)
     let isOnTrial = updates?.description.first?.value["state"] == "onTrial"
@@ -70,6 +70,23 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
     bluetoothPeer.take()?.close()
     bluetooth = BluetoothServices(device, updates: updates)
     if let bluetooth { device.add(bluetooth) }
+  }
+
+  /// Undoes an enrolment that was killed, and stores the settings, which begin a new one if they have a token.
+  private func prepareFirstStart(of device: Device) throws {
+    func storeSettings() throws {
+      guard case .failed(_, let reason) = device.configure(settings) else { return }
+      throw AgentError(.invalid, String(decoding: reason, as: UTF8.self))
+    }
+    let backup = certificate.map(CertificateBackup.init)
+    try backup?.settle(device)
+    if let backup, let usesMutualTLS = enrolsWithMutualTLS {
+      try backup.beginEnrolment(of: device, usesMutualTLS: usesMutualTLS, storeToken: storeSettings)
+    } else {
+      try storeSettings()
+    }
+    settings = []
+    hasStarted = true
   }
 
   override func addApps(to device: Device) {

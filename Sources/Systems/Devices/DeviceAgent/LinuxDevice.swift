@@ -57,8 +57,6 @@ public final class LinuxDevice: Sendable {
   private let board: LinuxBoard
   private let brokers: Brokers
   private let certificate: CertificateFile
-  /// What the file held before an enrolment, which is put back if that fails.
-  private let earlierCertificate: [UInt8]?
   /// Whether this start is an enrolment of a device that has a certificate. Its key is useless without that.
   private let replacesCertificate: Bool
   private let group: EventLoopGroup
@@ -75,8 +73,7 @@ public final class LinuxDevice: Sendable {
     let flash = try FileFlash(path: folder + "/flash", layout)
     let peripherals = try Self.peripherals(hardware, in: folder)
     certificate = CertificateFile(path: folder + "/tls.pem")
-    earlierCertificate = try certificate.read()
-    replacesCertificate = enrolment != nil && earlierCertificate?.isEmpty == false
+    replacesCertificate = try enrolment != nil && certificate.read()?.isEmpty == false
     if let enrolment {
       // `install` writes the digest of the first image, and then that.
       try flash.explainingFailure {
@@ -90,7 +87,6 @@ public final class LinuxDevice: Sendable {
       if let path = enrolment.serialPath {
         try Files.replace(folder + "/serial", with: Array(path.utf8), durable: true)
       }
-      try certificate.write(enrolment.usesMutualTLS ? [] : nil)
       try Files.sync(directory: folder)
     }
     let ways = LinkWays(serialPath: try? Files.text(folder + "/serial"), certificate: certificate)
@@ -98,6 +94,7 @@ public final class LinuxDevice: Sendable {
     group = try EventLoopGroup(count: 1, name: "device")
     board = LinuxBoard(folder: folder, flash: flash, peripherals: peripherals, ways: ways, loop: group.next())
     board.settings = (enrolment?.settings ?? [:]).map { DataItem.Member(Array($0.utf8), .text(Array($1.utf8))) }
+    board.enrolsWithMutualTLS = enrolment?.usesMutualTLS
   }
 
   private static func peripherals(_ given: Hardware, in folder: String) throws -> LinuxPeripherals {
@@ -175,6 +172,7 @@ public final class LinuxDevice: Sendable {
         let isKnown = device.isDescribed || device.setting("protocol") == [UInt8].text("1")
         let isOnline = device.isOnline && !hasToken && isKnown
         if isOnline, !certificate.exists || board.presentsCertificate {
+          try CertificateBackup(of: certificate).settle(device)
           return String(decoding: device.name, as: UTF8.self)
         }
         guard MonotonicInstant.now > end else { return nil }
@@ -198,8 +196,9 @@ public final class LinuxDevice: Sendable {
 
   /// Removes the token, and gives the device its earlier certificate again. Call it on the board's loop.
   private func abandonEnrolment() throws {
-    _ = board.device?.configure([DataItem.Member(named: "token", .null)])
-    try certificate.write(earlierCertificate)
+    guard let device = board.device else { return }
+    try CertificateBackup(of: certificate).settle(device)
+    _ = device.configure([DataItem.Member(named: "token", .null)])
   }
 
   /// Ends only if the task is cancelled, or if the device cannot start again after a reset.
@@ -214,9 +213,8 @@ public final class LinuxDevice: Sendable {
   public func stop() async {
     let board = board
     await board.loop.run { [self] in
-      let hasNotStarted = !board.settings.isEmpty
-      // The error that has ended the enrolment is the one to report.
-      if replacesCertificate, hasToken || hasNotStarted { try? abandonEnrolment() }
+      // The error that has ended the enrolment is the one to report. The next start tries this again.
+      if let device = board.device { try? CertificateBackup(of: certificate).settle(device) }
       board.switchOff()
     }
     await brokers.leave()

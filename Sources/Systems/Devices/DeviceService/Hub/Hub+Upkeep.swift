@@ -170,7 +170,10 @@ extension Hub {
         $0.proof = nil
         $0.nextProof = nil
       }
-      ($0.key, $0.issuedAt, $0.next, $0.claimant) = (key, .now(), nil, nil)
+      $0.key = key
+      $0.issuedAt = .now()
+      $0.next = nil
+      $0.claimant = nil
     }
     guard device.credential?.key == key else { throw APIError(.forbidden, "its key was replaced") }
     (before.claimant == nil ? figures.rotations : figures.enrolments).increment()
