@@ -53,6 +53,20 @@ struct InputHealthTests {
     #expect(!isHealthy)
   }
 
+  @Test func aFirstReadingThatDoesNotFitItsVariableIsAFailure() throws {
+    let room = """
+      config: {name: room}
+      automata: {states: {watch: {}}, transitions: {wait: {from: watch, internal: true, type: timed, after: 1h}}}
+      variables: {temp: {type: binary, direction: input}}
+      """
+    var setup = AutomatonSetup()
+    setup.bindings = [PortBinding(variable: 0, kind: .sensor, number: 13, rate: 600_000)]
+    rig.pins.temperature = 21_500
+    try rig.place(room, setup: setup)
+    try rig.run(for: 3000)
+    #expect(!isHealthy)
+  }
+
   @Test func aLostReadingIsRepeatedLongBeforeTheNextInterval() throws {
     try place(every: 600_000)
     try measure(nil, for: 600_200)

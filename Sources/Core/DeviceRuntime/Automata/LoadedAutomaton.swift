@@ -142,10 +142,18 @@ final class LoadedAutomaton {
   func takeFirstReadings() {
     bound.inputs.restart()
     inputReports.forgetReadings()
-    for reading in bound.inputs.read(at: device.now, for: engine) {
-      inputReports.noteReading(of: reading.binding.variable)
-      try? engine.apply(.keep(variable: reading.binding.variable, reading.value), at: time)
+    for reading in bound.inputs.read(at: device.now, for: engine) { takeInitial(reading.value, at: reading.binding.variable) }
+  }
+
+  /// Gives an input its first value, without an event. Returns `false` if the variable does not accept the value.
+  @discardableResult
+  private func takeInitial(_ value: AutomatonValue, at input: Int) -> Bool {
+    guard (try? engine.apply(.keep(variable: input, value), at: time)) != nil else {
+      bound.inputs.noteFailure(of: input)
+      return false
     }
+    inputReports.noteReading(of: input)
+    return true
   }
 
   /// Also releases the pins of one that has ended by itself.
@@ -194,20 +202,18 @@ final class LoadedAutomaton {
 
   func readPorts() {
     let readings = bound.inputs.read(at: device.now, for: engine)
+    var initialized: [Int] = []
     for reading in readings where reading.isInitial {
-      try? engine.apply(.keep(variable: reading.binding.variable, reading.value), at: time)
+      if takeInitial(reading.value, at: reading.binding.variable) { initialized.append(reading.binding.variable) }
     }
-    for reading in readings {
+    for input in initialized { noteFresh(input) }
+    for reading in readings where !reading.isInitial {
       let binding = reading.binding
       let value = reading.value
-      inputReports.noteReading(of: binding.variable)
-      guard !reading.isInitial else {
-        noteFresh(binding.variable)
-        continue
-      }
       let present = engine.value(binding.variable)
       // A pin is read often, and only its changes are news.
       guard !binding.isPin || value.converted(to: present.type)?.isSame(present) != true else {
+        inputReports.noteReading(of: binding.variable)
         noteFresh(binding.variable)
         continue
       }
