@@ -15,7 +15,7 @@ import Testing
     // Where others of the same name print information.
     "backup verify", "compose build", "compose pull", "device simulate", "machine console",
     "compose kill", "compose rm", "compose scale", "compose watch", "volume backup", "agent e2b-build",
-    "device image", "aurae script", "volume prune", "network prune", "console password disable",
+    "device image", "aurae script", "volume prune", "network prune",
   ]
 
   private static func commands(of parent: Command, _ path: [String] = []) -> [(path: String, command: Command)] {

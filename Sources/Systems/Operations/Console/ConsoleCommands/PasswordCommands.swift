@@ -45,10 +45,12 @@ enum PasswordCommands {
   }
 
   private static let disable = Command(
-    "disable", "Remove a user's password, authenticator app and link, and end their sessions", operands: [name]
+    "disable", "Remove a user's password, authenticator app and link, and end their sessions", options: [.json],
+    operands: [name]
   ) { arguments in
-    _ = try await APIClient(arguments).call("DELETE", path("password", arguments))
-    try Output.write("\(arguments.operand("NAME") ?? "") can no longer sign in with a password\n")
+    let answer = try await APIClient(arguments).call("DELETE", path("password", arguments))
+    let text = "\(arguments.operand("NAME") ?? "") can no longer sign in with a password\n"
+    try Output.write(answer, arguments, or: text)
     return 0
   }
 
