@@ -141,6 +141,17 @@ public struct Quotas: Sendable, Equatable {
     everyone[.requestBytes] = 64 << 20
   }
 
+  /// Refuses a limit without a value in the configuration, where it would look like one that is in force. Older
+  /// quotas than those of spending have always accepted that.
+  public static func requireValues(in json: JSON, path: String) throws(APIError) {
+    for quota in [Quota.tokens, .cost] where json[quota.name]?.isNull == true {
+      throw .invalid("\(path).\(quota.name)", "has no value", accepted: "\(quota.accepted), or unlimited")
+    }
+    for user in json["users"]?.objectValue?.members ?? [] {
+      try requireValues(in: user.value, path: "\(path).users.\(user.name)")
+    }
+  }
+
   /// Reads the section `quotas` of the configuration.
   public init(_ json: JSON, path: String) throws(APIError) {
     self.init()

@@ -280,7 +280,10 @@ extension Configuration {
       if let value = try reader.optionalObject(services[index].section) { try services[index].read(value) }
     }
     if let value = try reader.optionalObject("outbound") { outbound = try OutboundSettings(value, path: "outbound") }
-    if let value = try reader.optionalObject("quotas") { quotas = try Quotas(value, path: "quotas") }
+    if let value = try reader.optionalObject("quotas") {
+      try Quotas.requireValues(in: value, path: "quotas")
+      quotas = try Quotas(value, path: "quotas")
+    }
     if let value = try reader.optionalObject("policy") {
       (policy, declaredPolicy) = (try NodePolicy(value, path: "policy"), value)
       let kinds = KindRegistry(services.flatMap(\.kinds).map(\.definition))

@@ -6,6 +6,12 @@ import Testing
 @Suite struct QuotaTests {
   private func quotas(_ text: String) throws -> Quotas { try Quotas(JSON.parse(text), path: "quotas") }
 
+  @Test(arguments: [#"{"cost": null}"#, #"{"tokens": null}"#, #"{"users": {"ada": {"cost": null}}}"#])
+  func aLimitOfSpendingNeedsAValue(text: String) throws {
+    let json = try JSON.parse(text)
+    #expect(throws: APIError.self) { try Quotas.requireValues(in: json, path: "quotas") }
+  }
+
   @Test func whatIsNotNamedStays() throws {
     let defaults = Quotas()
     #expect(try quotas("{}") == defaults)
