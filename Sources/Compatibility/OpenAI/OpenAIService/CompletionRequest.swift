@@ -192,7 +192,8 @@ struct CompletionRequest {
   static func call(_ id: String, _ reader: inout FieldReader) throws -> JSON {
     let (name, text) = (try reader.string("name"), try reader.string("arguments"))
     // A model may have written anything there.
-    let arguments = text.isEmpty ? [:] : (try? JSON.parse(text, limits: JSONLimits(depthMax: 48))) ?? .string(text)
+    let limits = JSONLimits(depthMax: 48, roundsIntegers: false)
+    let arguments = text.isEmpty ? [:] : (try? JSON.parse(text, limits: limits)) ?? .string(text)
     return ["id": .string(id), "name": .string(name), "args": arguments]
   }
 

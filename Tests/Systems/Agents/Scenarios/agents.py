@@ -297,6 +297,7 @@ def tools_keep_their_limits(node):
         ("run mkfifo pipe\nread pipe", "not a regular file"),
         ("run seq 100000; exit 3", "100000\n[exit status 3]"),
         ("call fs.read {", "not a JSON object"),
+        ('call fs.read {"path": 18446744073709551615}', "18446744073709551615 is too large to be passed on exactly"),
         ('call fs.read {"path": 1}', "must be of type string"),
         ("call nothing", "there is no tool"),
     ]:

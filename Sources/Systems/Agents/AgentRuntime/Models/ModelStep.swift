@@ -159,7 +159,7 @@ final class ModelStep {
       return JSON.null.with([
         "id": .string(isUnique ? call.id : "call_\(turn.id)_\(number)_\(index)"),
         "name": .string(own?.name ?? call.name),
-        "args": call.arguments.isEmpty || isCut ? [:] : (try? JSON.parse(call.arguments)) ?? .string(call.arguments),
+        "args": call.arguments.isEmpty || isCut ? [:] : Tool.exactArguments(call.arguments) ?? .string(call.arguments),
         "opaque": call.opaque, "for_client": isForClient ? true : .none, "is_cut": isCut ? true : .none,
       ])
     }

@@ -53,7 +53,7 @@ struct ArgumentNames {
 
   /// Returns the arguments of a model's call, as JSON text, with the names that the tool has.
   func own(arguments: String) -> String {
-    guard !ownByPlain.isEmpty, let json = try? JSON.parse(arguments) else { return arguments }
+    guard !ownByPlain.isEmpty, let json = Tool.exactArguments(arguments) else { return arguments }
     return Self.renamed(json, by: ownByPlain).text()
   }
 

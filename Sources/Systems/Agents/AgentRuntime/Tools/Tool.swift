@@ -79,7 +79,7 @@ struct Tool: Sendable {
     if json["is_cut"] == true {
       throw Failure("the call reached the limit of tokens for one answer and was not run; send less at a time")
     }
-    guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
+    guard let arguments = json["args"]?.objectValue else { throw refusal(ofArguments: json["args"].text) }
     var images: [JSON] = []
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace) {
       images.append(try Images(of: workspace.agent).store($0))
