@@ -109,6 +109,7 @@ extension E2BAPI {
     {
       return answer.with(["domain": domain(request)])
     }
+    try await agent.noteUse(by: context.caller().account)
     let isSandbox = await agent.resource.spec.e2b != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
     if await agent.desired.state == .running, await agent.spec.fields.e2bProcess != nil {

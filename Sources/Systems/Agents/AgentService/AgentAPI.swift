@@ -56,6 +56,7 @@ package struct AgentAPI: Sendable {
     if needsNode, action != .apply, action != .delete, await !agent.isHere {
       throw Elsewhere(agent: await agent.resource.untyped)
     }
+    if action == .exec { try await agent.noteUse(by: caller.account) }
     return agent
   }
 }

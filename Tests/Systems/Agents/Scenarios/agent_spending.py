@@ -239,11 +239,16 @@ def removing_a_user_ends_their_work(node):
     until(lambda: node.get("agent own --owner eve")["status"]["phase"] == "Stopped")
     same(len(pids(node, program="sleep")), 2)
 
-    # A team keeps its agents, and loses only the turns of the member.
+    # A team keeps its agents and their files, and loses the turns and processes of the member, also detached ones.
+    bob.create("third")
+    detach = "sh -c 'echo kept > file; setsid sleep 600 >/dev/null 2>&1 </dev/null &'"
+    node.sh(f"AETHER_TOKEN={ada.token} aether agent exec third -- {detach}")
+    until(lambda: len(pids(node, program="sleep")) == 3)
     node.sh("aether user delete ada")
-    until(lambda: bob.status("shared").get("busy", []) == [])
-    same((len(pids(node, program="sleep")), bob.status("other")["busy"]), (1, ["turn"]))
-    same((bob.status("shared")["phase"] in ("Running", "Idle"), len(vendors.bills)), (True, 3))
+    until(lambda: len(pids(node, program="sleep")) == 1)
+    same(node.sh(f"AETHER_TOKEN={bob.token} aether agent exec third -- cat file"), "kept")
+    until(lambda: bob.status("shared")["phase"] in ("Running", "Idle") and not bob.status("shared").get("busy"))
+    same((bob.status("other")["busy"], len(vendors.bills)), (["turn"], 3))
 
 
 if __name__ == "__main__":

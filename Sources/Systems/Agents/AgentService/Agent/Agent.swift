@@ -355,10 +355,33 @@ package actor Agent {
   /// Asks a ready runtime for its work, counters and log lines.
   package func probe() async throws { try await monitor.probe() }
 
-  /// Cancels the turns that these users have begun.
-  func cancelTurns(of users: [String]) async throws {
-    guard observed.presence == .ready, observed.isInTurn, !spec.servesItself else { return }
-    try await network.link.call(.post, "/cancellations", body: ["authors": users.json])
+  /// Records that a user may start processes in the sandbox. See ``endWork(of:)``.
+  package func noteUse(by user: String) throws {
+    guard isHere, !record.usedBy.contains(user) else { return }
+    if record.sandbox == nil {
+      // The record is written when the sandbox has been created.
+      recordFile.updateInMemory { $0.usedBy.append(user) }
+    } else {
+      try recordFile.save { $0.usedBy.append(user) }
+    }
+  }
+
+  /// Cancels the turns that these users have begun, and restarts the sandbox if one of them has used it. A process can
+  /// detach itself from whoever started it, so only a restart is sure to end theirs.
+  func endWork(of users: [String]) async throws {
+    if observed.presence == .ready, observed.isInTurn, !spec.servesItself {
+      // A runtime that does not answer must not prevent the restart.
+      let link = network.link
+      _ = try? await within(.seconds(2)) {
+        try await link.call(.post, "/cancellations", body: ["authors": users.json])
+      }
+    }
+    guard record.sandbox != nil, let user = record.usedBy.first(where: users.contains) else { return }
+    if desired.state != .stopped {
+      journal.add("restarting to end the processes of the removed user \(user)", level: "warn")
+      try await request(.restart)
+    }
+    try recordFile.save { $0.usedBy.removeAll(where: users.contains) }
   }
 
   /// Counts a message from a client as a turn until the runtime reports.
@@ -447,7 +470,9 @@ package actor Agent {
       let copy = try await agent.copies.fork(checkpoint: checkpoint)
       result.withLock { $0 = copy }
     }
-    return (result.withLock { $0 }, record.lineage ?? .init())
+    var lineage = record.lineage ?? .init()
+    lineage.sourceUsedBy = record.usedBy
+    return (result.withLock { $0 }, lineage)
   }
 
   package func takeCheckpoint(_ name: String) async throws {

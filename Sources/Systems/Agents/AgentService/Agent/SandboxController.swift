@@ -89,6 +89,8 @@ struct SandboxController {
       try recordFile.save {
         $0.sandbox = sandbox
         $0.lineage = lineage
+        $0.lineage?.sourceUsedBy = []
+        $0.usedBy = Set($0.usedBy + lineage.sourceUsedBy).sorted()
         $0.restartedAt = spec.desired.restartedAt
       }
     } catch {

@@ -36,7 +36,7 @@ extension AgentFleet {
   private var agentsByOwner: [String: [Agent]] { Dictionary(grouping: all(), by: \.key.owner) }
 
   /// Removing a user stops their agents at once. This catches what that has missed, for example by a crash, and
-  /// cancels the turns that they have begun in their team's agents.
+  /// ends their turns and processes in their team's agents.
   private func endWorkOfRemovedUsers(_ gateway: Gateway) async {
     let agents = agentsByOwner
     for allowance in accounting.allowances(of: Array(agents.keys), gateway)
@@ -45,7 +45,7 @@ extension AgentFleet {
         // The next round tries again.
         try? await within(.seconds(5)) {
           if !allowance.isRemoved {
-            try await agent.cancelTurns(of: allowance.removedMembers)
+            try await agent.endWork(of: allowance.removedMembers)
           } else if await agent.desired.state == .running {
             try await agent.request(.stop)
           }
