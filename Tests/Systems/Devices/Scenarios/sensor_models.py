@@ -105,13 +105,19 @@ class ADS1115(RegisterChip):
         full_scale = [6.144, 4.096, 2.048, 1.024, 0.512, 0.256][setting >> 9 & 7]
         per_second = [8, 16, 32, 64, 128, 250, 475, 860][setting >> 5 & 7]
         code = round(self.volts[(setting >> 12 & 7) - 4] / full_scale * 32768) & 0xFFFF
-        self.conversion = (time.monotonic() + 1.1 / per_second, code)
+        # The chip takes 25 microseconds to wake up, and its data rate can be 10% low.
+        self.conversion = (time.monotonic() + 0.000025 + 1 / (0.9 * per_second), code)
         return setting & 0xC100 == 0xC100
 
     def read(self, count):
         if self.conversion and time.monotonic() >= self.conversion[0]:
             self.registers[0] = self.conversion[1]
         return super().read(count)
+
+
+def htu21d(temperature, humidity):
+    """The times are those of the SHT21, the slowest chip with these commands."""
+    return CommandChip({"f3": (0.085, temperature), "f5": (0.029, humidity)})
 
 
 def aht20(celsius, percent):

@@ -148,7 +148,7 @@ def every_shipped_description(node):
             0x18: models.RegisterChip({5: 0xE000 | 0x1FEC}),
             0x23: models.CommandChip({"01": (0, None), "20": (0.18, bytes.fromhex("8390"))}),
             0x38: models.aht20(-12.5, 61.25),
-            0x40: models.CommandChip({"f3": (0.085, bytes.fromhex("683a7c")), "f5": (0.029, bytes.fromhex("4e856b"))}),
+            0x40: models.htu21d(bytes.fromhex("4e856b"), bytes.fromhex("683a7c")),
             0x41: models.RegisterChip({0: 0x399F, 1: 0x8300, 2: 0x5D9A}),
             0x42: models.CommandChip({"021000": (0, None), "00": (0.013, bytes.fromhex("60008000"))}),
             0x48: models.ADS1115([0.5, 3.3, -0.001, 2.0]),
@@ -156,13 +156,13 @@ def every_shipped_description(node):
             0x62: models.CommandChip({"219d": (5, None), "ec05": (0.001, models.words(0x01F4, 0x6667, 0x5EB9))}),
             0x70: models.SHTC3(0x648B, 0xA133),
         },
-        spi={8: bytes.fromhex("f060ec00"), 9: (401 << 3).to_bytes(2)},
+        spi={8: bytes.fromhex("f060ec00"), 9: (401 << 3 | 1).to_bytes(2)},
     )
     expected = {
         "mcp9808": ({}, {"temperature": -1.25}),
         "bh1750": ({}, {"illuminance": 28066.667}),
         "aht20": ({}, {"temperature": -12.5, "humidity": 61.25}),
-        "htu21d": ({}, {"temperature": 24.686, "humidity": 32.338}),
+        "htu21d": ({}, {"temperature": 7.044, "humidity": 44.888}),
         "ina219": ({"address": 0x41}, {"shuntVoltage": -320, "voltage": 11.98}),
         "hdc1080": ({"address": 0x42}, {"temperature": 21.875, "humidity": 50}),
         "ads1115": ({}, {"a0": 0.5, "a1": 3.3, "a2": -0.001, "a3": 2}),
@@ -186,6 +186,34 @@ def every_shipped_description(node):
     board.shows(**values)
     same(board.problems(), [])
     same(board.failed_readings(), 0)
+
+
+@scenario
+def fault_codes_and_power_up_values_are_not_readings(node):
+    temperature = bytes.fromhex("4e856b")
+    humidity = bytes.fromhex("683a7c")
+    open_circuit = models.words(0, initial=0)
+    short_circuit = models.words(0xFFFF, initial=0)
+    faulty = {
+        "open_temperature": ("htu21d", 0x40, models.htu21d(open_circuit, humidity)),
+        "shorted_temperature": ("htu21d", 0x41, models.htu21d(short_circuit, humidity)),
+        "open_humidity": ("htu21d", 0x42, models.htu21d(temperature, open_circuit)),
+        "shorted_humidity": ("htu21d", 0x43, models.htu21d(temperature, short_circuit)),
+        "starting_mcp9808": ("mcp9808", 0x18, models.RegisterChip({5: 0})),
+        "starting_tmp117": ("tmp117", 0x48, models.RegisterChip({0: 0x8000})),
+    }
+    board = Board(node, i2c={address: model for _, address, model in faulty.values()})
+    io = [
+        {"variable": name, "sensor": "temperature", "chip": chip, "address": address}
+        for name, (chip, address, _) in faulty.items()
+    ]
+    board.place(io)
+    until(lambda: all(name in " ".join(board.problems()) for name in faulty))
+    board.shows(**dict.fromkeys(faulty, -999))
+
+    # An MCP9808 that measures 0 °C sets the flag of its critical limit.
+    board.i2c[0x18].registers[5] = 0x8000
+    board.shows(starting_mcp9808=0)
 
 
 @scenario

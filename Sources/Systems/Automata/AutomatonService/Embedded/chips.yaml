@@ -1,5 +1,5 @@
 # The sensor chips that `spec.io` can name without describing them. Each item has the form of an item of `spec.chips`.
-# The waits are the longest conversion times.
+# Each wait is at least the conversion time in the chip's data sheet.
 
 # Texas Instruments ADS1115: the four inputs against ground in volts, with a range of 4.096 V.
 - name: ads1115
@@ -19,11 +19,12 @@
     - {name: a2, byte: 4, signed: true, scale: 0.000125}
     - {name: a3, byte: 6, signed: true, scale: 0.000125}
 
-# Aosong AHT20 and AHT21. The first byte says that the chip is calibrated and not busy.
+# Aosong AHT20 and AHT21. The first byte says that the chip is calibrated and not busy. The data sheet asks for
+# more than 80 ms and gives no maximum. These steps do not initialize a chip that reports itself as uncalibrated.
 - name: aht20
   address: 0x38
   steps:
-    - {write: [0xAC, 0x33, 0x00], wait: 80ms}
+    - {write: [0xAC, 0x33, 0x00], wait: 100ms}
     - {read: 7}
   checks:
     - {byte: 0, bytes: 1, mask: 0x88, equals: 0x08}
@@ -54,6 +55,7 @@
     - {name: humidity, byte: 2, scale: 0.00152587890625}
 
 # TE HTU21D, Sensirion SHT21 and Silicon Labs Si7021. The two lowest bits of a result are status bits.
+# An HTU21D reports an open circuit as all zeros and a short circuit as all ones.
 - name: htu21d
   address: 0x40
   steps:
@@ -64,6 +66,10 @@
   checks:
     - {byte: 0, crc8: 0x31}
     - {byte: 3, crc8: 0x31}
+    - {byte: 0, differs: 0}
+    - {byte: 0, differs: 0xFFFF}
+    - {byte: 3, differs: 0}
+    - {byte: 3, differs: 0xFFFF}
   readings:
     - {name: temperature, byte: 0, shift: 2, scale: 0.01072509765625, offset: -46.85}
     - {name: humidity, byte: 3, shift: 2, scale: 0.00762939453125, offset: -6}
@@ -79,10 +85,11 @@
     - {name: voltage, byte: 2, shift: 3, scale: 0.004}
 
 # Maxim MAX31855. The masked bits are the fault flags and two that are always 0. A missing chip can read as all zeros.
+# A conversion takes 100 ms, but the first valid result takes 200 ms after power-up.
 - name: max31855
   bus: spi
   steps:
-    - {wait: 100ms}
+    - {wait: 200ms}
     - {read: 4}
   checks:
     - {byte: 0, bytes: 4, mask: 0x0003000F, equals: 0}
@@ -103,15 +110,18 @@
   readings:
     - {name: temperature, byte: 0, shift: 3, bits: 12, scale: 0.25}
 
-# Microchip MCP9808. The three highest bits are alarm flags.
+# Microchip MCP9808. The three highest bits are alarm flags. The register is 0 until the first conversion has ended.
+# A real 0 °C sets the highest flag, because the critical limit is 0 °C by default.
 - name: mcp9808
   address: 0x18
   steps:
     - {write: [0x05], read: 2}
+  checks:
+    - {byte: 0, differs: 0}
   readings:
     - {name: temperature, byte: 0, bits: 13, signed: true, scale: 0.0625}
 
-# Sensirion SCD41: a single shot, with CO2 in parts per million.
+# Sensirion SCD41: a single shot, with CO2 in parts per million. Its self-calibration expects one every 5 minutes.
 - name: scd41
   address: 0x62
   steps:
