@@ -319,7 +319,7 @@ export type AutomatonSpec = {
     /** A PWM channel, for an output from 0 to 1. */ pwm?: number;
     /** The resistor of an input pin. Default: none. */ pull?: "up" | "down";
     /** A low level stands for true, as with most relay boards. */ activeLow?: boolean;
-    /** Time between two readings, from 1ms to 24h. Default: 20ms for the level of a pin, otherwise 1s. */ every?: string | number;
+    /** Time between two readings, from 1ms to 24h. Default: 20ms for the level of a pin, that of a described chip, otherwise 1s. */ every?: string | number;
     /** Of pwm, in hertz. Default: 1000. */ frequency?: number;
   }>;
   /** Describes I2C and SPI sensors for io, so that they need no driver in the firmware. */ chips?: Array<{
@@ -327,6 +327,7 @@ export type AutomatonSpec = {
     /** The bus of the chip. Default: i2c. */ bus?: "i2c" | "spi";
     /** The usual I2C address. Required on that bus. */ address?: number;
     /** The SPI mode. Default: 0. */ spiMode?: number;
+    /** Time between two readings of an input that has no every of its own, from 1ms to 24h. Default: 1s. */ every?: string | number;
     /** The transfers of one measurement. The bytes that they read are joined to one answer. */ steps: Array<{
       /** The bytes to send first, such as a command or the number of a register. */ write?: Array<number>;
       /** The number of bytes to read next, in the same transfer. */ read?: number;

@@ -8,6 +8,7 @@ struct DescribedChip: Sendable {
   typealias Declaration = V1.Automaton.Spec.Chip
 
   private static let answerBytesMax = 255
+  private static let intervalMaxMilliseconds: Int64 = 24 * 60 * 60 * 1000
   private static let totalWaitMaxMilliseconds: Int64 = 10_000
   /// The size of a check or a reading without `bytes`.
   private static let defaultByteCount: Int64 = 2
@@ -24,6 +25,8 @@ struct DescribedChip: Sendable {
 
   let name: String
   let description: ChipDescription
+  /// The time between two readings that the chip asks for, if any.
+  let defaultIntervalMilliseconds: UInt32?
   let readings: [(name: String, reading: ChipDescription.Reading)]
 
   /// - Parameter path: The position of the item in the specification, such as `spec.chips[0]`.
@@ -51,6 +54,11 @@ struct DescribedChip: Sendable {
       }
       readings.append((reading.name, try Self.reading(reading, answerBytes: answerBytes, path: readingPath)))
     }
+    let interval = chip.every?.inMilliseconds
+    if let interval, !(1...Self.intervalMaxMilliseconds).contains(interval) {
+      throw .invalid(path + ".every", "is \(interval)ms", accepted: "1ms to 24h")
+    }
+    defaultIntervalMilliseconds = interval.map { UInt32($0) }
     name = chip.name
     self.description = description
     self.readings = readings

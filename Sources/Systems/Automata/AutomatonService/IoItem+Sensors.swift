@@ -68,6 +68,7 @@ extension V1.Automaton.Spec.IoItem {
     }
     let reading = try choice(among: chip.readings.map { (key: $0.name, value: $0.reading) }, path: path)
     binding.kind = .describedChip
+    if every == nil, let interval = chip.defaultIntervalMilliseconds { binding.rate = interval }
     binding.number = try busPinNumber(path: path)
     binding.details = DescribedReading.encode(reading, of: description)
   }

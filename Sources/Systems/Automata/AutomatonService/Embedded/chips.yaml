@@ -124,6 +124,7 @@
 # Sensirion SCD41: a single shot, with CO2 in parts per million. Its self-calibration expects one every 5 minutes.
 - name: scd41
   address: 0x62
+  every: 5m
   steps:
     - {write: [0x21, 0x9D], wait: 5s}
     - {write: [0xEC, 0x05], wait: 1ms}
