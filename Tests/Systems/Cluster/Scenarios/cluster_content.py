@@ -391,6 +391,39 @@ def starts(member):
 
 
 @scenario
+def a_worker_that_boots_starts_only_the_apps_that_are_still_its_own(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane(**UNSIGNED)
+        worker = cluster.worker("w1", **UNSIGNED)
+        leader.sh("aether node cordon c1")
+        source = {"data": base64.b64encode(wasmtime.wat2wasm(STARTS)).decode()}
+        placements = {"moves": {"onNodeLoss": "move", "moveAfter": "1s"}, "stays": {"onNodeLoss": "wait"}}
+        for name, placement in placements.items():
+            leader.apply("App", name, placement=placement, source=source, capabilities=["storage.write"], autostart=True)
+            pattern = f"{worker.root}/apps/owners/*/apps/apps/{name}/data/starts"
+            [counter] = until(lambda pattern=pattern: glob.glob(pattern))
+            # The link keeps the count after the worker has deleted the app's data.
+            os.link(counter, f"{worker.folder}/{name}")
+        leader.sh("aether node uncordon c1")
+
+        def start_counts():
+            return [len(read(f"{worker.folder}/{name}")) for name in placements]
+
+        until(lambda: start_counts() == [1, 1])
+        worker.kill()
+        arrived(cluster, "app moves", "c1")
+        worker.start()
+        until(lambda: start_counts()[1] == 2)
+        until(lambda: worker.sh("aether get apps -o name") == "app stays")
+        same(start_counts(), [1, 2])
+
+        # Without a leader, it starts what it has.
+        leader.kill()
+        worker.restart()
+        until(lambda: start_counts() == [1, 3])
+
+
+@scenario
 def a_drain_takes_automata_apps_and_agents(_):
     with Cluster() as cluster:
         leader = cluster.control_plane(**UNSIGNED)

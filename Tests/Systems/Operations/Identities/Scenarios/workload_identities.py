@@ -3,11 +3,12 @@
 import json
 import os
 import queue
+import re
 import signal
 
 import grpc
 from guides import blocks, follow
-from node import PATIENCE, PROJECT, main, read, same, scenario, until, write
+from node import PATIENCE, PROJECT, Node, free_port, main, read, same, scenario, until, write
 from spiffe import JwtSvid, SpiffeId, TrustDomain
 from spiffe_clients import (
     SLEEP,
@@ -24,6 +25,8 @@ from spiffe_clients import (
 )
 
 WEB = "web/v1-1/main/main"
+# A status of gRPC.
+PERMISSION_DENIED = 7
 
 
 def start(node, **configuration):
@@ -175,6 +178,97 @@ def the_api_gives_workloads_only_what_rules_allow(node):
 
         node.sh("aether user delete ada")
         same(call(node, save(node, ada, "ada"), "/v1/pods/web"), 403)
+
+
+def aurae_status(node, address, credentials, method):
+    """Calls a method of Aurae's API with an empty request, and returns the gRPC status."""
+    name = "server.unsafe.aurae.io"
+    headers = node.sh(f"""printf '\\0\\0\\0\\0\\0' | curl -sS --noproxy '*' --cacert {node.root}/pki/bundle.pem \\
+        {address} {credentials} --http2 -H content-type:application/grpc --data-binary @- -o /dev/null -D - \\
+        https://{name}/{method}""")
+    return int(re.search(r"grpc-status: (\d+)", headers)[1])
+
+
+@scenario
+def auraes_api_gives_workloads_only_what_rules_allow(node):
+    port = free_port()
+    path = node.folder + "/aurae.sock"
+    rule = {"identities": [f"{WORKLOADS}/root/pod/reader"], "kinds": ["cells", "processes"], "actions": ["get"]}
+    node.start(aurae={"listen": [path, f"127.0.0.1:{port}"]}, policy={"access": [rule]})
+    # The pods belong to an administrator, and get none of that role.
+    certificates = {}
+    for name in ["web", "reader"]:
+        declare_pod(node, name)
+        with client_of(node, f"{name}/v1-1/main/main") as client:
+            certificates[name] = save(node, client, name)
+    cells = "aurae.cells.v0.CellService/List"
+    daemon_log = "aurae.observe.v0.ObserveService/GetAuraeDaemonLogStream"
+    discover = "aurae.discovery.v0.DiscoveryService/Discover"
+    containers = "runtime.v1.RuntimeService/ListContainers"
+
+    for address in [f"--unix-socket {path}", f"--connect-to ::127.0.0.1:{port}"]:
+        for method in [cells, daemon_log, discover, containers]:
+            same(aurae_status(node, address, certificates["web"], method), PERMISSION_DENIED)
+        same(aurae_status(node, address, certificates["reader"], cells), 0)
+        for method in [daemon_log, containers]:
+            same(aurae_status(node, address, certificates["reader"], method), PERMISSION_DENIED)
+
+
+def answer(node, url, options=""):
+    """Returns the HTTP status, which is 0 if the server ends the handshake. The server is not verified."""
+    return int(node.result(f"curl -sk --noproxy '*' -o /dev/null -w '%{{http_code}}' {options} {url}").stdout)
+
+
+@scenario
+def other_listeners_refuse_workloads(node):
+    devices, routes, tenant = free_port(), free_port(), free_port()
+    everything = {"identities": [f"{WORKLOADS}/*"], "owners": ["*"], "actions": ["get", "apply", "exec", "send"]}
+    node.start(
+        devices={"tls": f"127.0.0.1:{devices}"},
+        routes={"https": [f"127.0.0.1:{routes}"], "http": []},
+        policy={"access": [everything]},
+    )
+    declare_pod(node, "web")
+    with client_of(node, WEB) as client:
+        certificate, token = save(node, client, "web"), bearer(client)
+    same([call(node, credentials, "/v1/pods") for credentials in [certificate, token]], [200, 200])
+
+    # Devices have a CA of their own.
+    url = f"https://127.0.0.1:{devices}/socket/device/websocket"
+    assert answer(node, url) != 0
+    same(answer(node, url, certificate), 0)
+
+    # So has the daemon of a tenant, although the node's CA has issued its certificate.
+    declare(node, "Cell", "team", daemon=True, ports=[{"port": 7443, "hostPort": tenant}])
+    declare(node, "Process", "team/aetherd", seccomp="unconfined")
+    until(lambda: answer(node, f"https://127.0.0.1:{tenant}/readyz") == 200)
+    same([answer(node, f"https://127.0.0.1:{tenant}/v1/pods", each) for each in [certificate, token]], [0, 401])
+
+    # A route asks for no certificate, and its login takes no JWT.
+    node.sh("aether secret create staff users=ada:$(openssl passwd -apr1 secret)")
+    login = {"basic": {"secret": "staff"}}
+    paths = [{"pod": "web", "port": 8000}]
+    declare(node, "Route", "wiki", host="wiki.localhost", paths=paths, tls={"issuer": "node"}, auth=login)
+    url = f"https://wiki.localhost:{routes}/"
+    until(lambda: answer(node, url, "-u ada:secret") == 502)
+    same([answer(node, url, credentials) for credentials in [certificate, token]], [401, 401])
+
+
+@scenario
+def a_daemon_that_trusts_the_users_of_another_refuses_its_workloads(node):
+    other = Node()
+    try:
+        other.start(trustDomain="other.example")
+        other.sh("aether user add ada; aether pki issue ada --to ada")
+        node.start(authorities=[{"file": other.root + "/pki/ca.pem", "roles": ["admin"]}])
+        same(call(node, f"--cert {other.folder}/ada/certificate.pem --key {other.folder}/ada/key.pem", "/v1/users"), 200)
+
+        declare_pod(other, "web", "ada")
+        with client_of(other, WEB, "ada") as client:
+            for credentials in [save(node, client, "web"), bearer(client)]:
+                same([call(node, credentials, path) for path in ["/v1/users", "/v1/pods"]], [401, 401])
+    finally:
+        other.remove()
 
 
 def sign(node, extensions, options=""):

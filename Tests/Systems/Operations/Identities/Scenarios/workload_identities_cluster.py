@@ -17,7 +17,8 @@ def declare_peer(cluster, name, owner, node, *arguments):
     """Runs spiffe_peer.py in a pod that has the Python packages of the tests. All nodes share one loopback."""
     container = {
         "name": "main",
-        "command": ["/usr/bin/python3", "-c", PEER, *map(str, arguments)],
+        # With -S, Python does not mix these packages with those of the host.
+        "command": ["/usr/bin/python3", "-S", "-c", PEER, *map(str, arguments)],
         "environment": {"PYTHONPATH": "/run/packages"},
         "mounts": [{"source": os.path.realpath(sysconfig.get_path("purelib")), "target": "/run/packages"}],
         "stop": {"signal": "SIGKILL"},
