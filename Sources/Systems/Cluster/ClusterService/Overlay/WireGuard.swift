@@ -49,6 +49,8 @@ struct WireGuard {
       }
       // The program keeps running in the background until its interface is removed.
       try SystemProgram.run(["wireguard-go", link], input: .open("/dev/null"))
+      // It sets an MTU of its own while it starts, which would replace ours. Its first answer comes after that.
+      try WireGuardTool.run(["show", link, "listen-port"])
     }
   }
 
