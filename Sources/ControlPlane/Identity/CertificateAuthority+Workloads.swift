@@ -5,7 +5,7 @@ import JSON
 extension CertificateAuthority {
   /// Some clients take the common name of a certificate without DNS names for a host name. This one cannot be one, so a
   /// workload cannot pose as a server by choosing its name.
-  private static let workloadSubject = DistinguishedName(commonName: "Aether workload", organization: "Aether")
+  static let workloadSubject = DistinguishedName(commonName: "Aether workload", organization: "Aether")
 
   /// Issues an X.509-SVID.
   ///

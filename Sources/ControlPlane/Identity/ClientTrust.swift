@@ -114,6 +114,10 @@ public struct ClientTrust: Sendable {
           "\(authority.file) does not issue identities of \(trustDomain), the trust domain of this daemon: "
             + "each CA needs its own trustDomain")
       }
+      // Any user of another daemon can get such a certificate, so it must not have the roles of that CA's clients.
+      if WorkloadName(id) != nil, certificate.subject.commonName == CertificateAuthority.workloadSubject.commonName {
+        throw .certificateRejected("\(id) is a workload of another cluster, and `authorities` admits only users")
+      }
       return CertificateHolder(
         name: try name(of: id), id: id, roles: authority.roles, expiresAt: certificate.notAfter)
     }
