@@ -82,7 +82,7 @@ def a_pod_in_a_machine_has_an_identity(node):
 
 def agent_has_an_identity(node, isolation):
     start(node)
-    node.apply("Agent", "scout", None, isolation=isolation, image="box", memory="192Mi", identity=True)
+    node.apply("Agent", "scout", isolation=isolation, image="box", memory="192Mi", identity=True)
     same(node.sh("aether agent exec scout -- sh -c 'echo $SPIFFE_ENDPOINT_SOCKET'"), "unix://" + SOCKET)
     same(id_inside(node, "aether agent exec -i scout"), f"{WORKLOADS}/root/agent/scout")
     node.sh("aether agent hibernate scout")
@@ -90,7 +90,7 @@ def agent_has_an_identity(node, isolation):
     node.sh("aether agent wake scout")
     same(id_inside(node, "aether agent exec -i scout"), f"{WORKLOADS}/root/agent/scout")
 
-    node.sh("aether agent fork scout twin")
+    node.sh(f"aether agent fork scout twin; aether wait agent twin --for phase=Running --timeout {PATIENCE}s")
     same(id_inside(node, "aether agent exec -i twin"), f"{WORKLOADS}/root/agent/twin")
 
 
