@@ -170,6 +170,10 @@ def a_program_gets_only_the_listed_models_and_the_limit(node):
     answers = spend(node, ada, "a", *[[url, request(vendors, "openai")[1] | fields] for fields, _ in cases])
     same([each["status"] for each in answers], [status for _, status in cases])
     assert "agents.model.allowed has cheap, small-*" in answers[3]["text"]
+    # The provider would report no tokens for an answer in the background.
+    in_background = [url.replace("chat/completions", "responses"), {"model": "cheap", "input": "Hi", "background": True}]
+    refused = spend(node, ada, "a", in_background)[0]
+    assert refused["status"] == 403 and "cannot be used with background" in refused["text"], refused
     limits = [bill.body.get("max_tokens") or bill.body["max_completion_tokens"] for bill in vendors.bills]
     same((limits, {bill.key for bill in vendors.bills}), ([20, 50, 50], {"Bearer sk-of-the-operator"}))
 

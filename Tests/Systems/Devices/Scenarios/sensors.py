@@ -189,6 +189,22 @@ def every_shipped_description(node):
 
 
 @scenario
+def a_description_gives_the_interval_of_inputs_that_have_none(node):
+    chips = {address: models.RegisterChip({0: 1}) for address in [0x48, 0x49]}
+    board = Board(node, i2c=chips)
+    steps = [{"write": [0], "read": 2}]
+    slow = {"name": "slow", "address": 0x48, "every": "1h", "steps": steps, "readings": [{"name": "value", "byte": 0}]}
+    source = {"sensor": "value", "chip": "slow"}
+    io = [{"variable": "hourly"} | source, {"variable": "often", "address": 0x49, "every": "2s"} | source]
+    board.place(io, chips=[slow])
+    board.shows(hourly=1, often=1)
+    for value in [2, 3]:
+        for chip in chips.values():
+            chip.registers[0] = value
+        board.shows(hourly=1, often=value)
+
+
+@scenario
 def fault_codes_and_power_up_values_are_not_readings(node):
     temperature = bytes.fromhex("4e856b")
     humidity = bytes.fromhex("683a7c")
@@ -328,6 +344,7 @@ def mistakes_name_their_field(node):
         (mine, {"readings": [{"name": "level", "byte": 1}]}, ["spec.chips[0].readings[0].byte", "0 to 1"]),
         (mine, {"checks": [{"byte": 0, "crc8": 0x31}]}, ["spec.chips[0].checks[0].byte"]),
         (mine, {"steps": [{"write": [256], "read": 2}]}, ["spec.chips[0].steps[0].write[0]", "255"]),
+        (mine, {"every": "25h"}, ["spec.chips[0].every", "1ms to 24h"]),
         (mine, {"steps": [{"wait": "11s", "read": 2}]}, ["spec.chips[0].steps[0].wait", "10s"]),
     ]:
         document = board.document([{"variable": "x"} | item], chips=[chip | changes])
