@@ -170,16 +170,26 @@ def a_program_gets_only_the_listed_models_and_the_limit(node):
     answers = spend(node, ada, "a", *[[url, request(vendors, "openai")[1] | fields] for fields, _ in cases])
     same([each["status"] for each in answers], [status for _, status in cases])
     assert "agents.model.allowed has cheap, small-*" in answers[3]["text"]
-    # The provider would report no tokens for an answer in the background.
-    in_background = [url.replace("chat/completions", "responses"), {"model": "cheap", "input": "Hi", "background": True}]
-    refused = spend(node, ada, "a", in_background)[0]
-    assert refused["status"] == 403 and "cannot be used with background" in refused["text"], refused
     limits = [bill.body.get("max_tokens") or bill.body["max_completion_tokens"] for bill in vendors.bills]
     same((limits, {bill.key for bill in vendors.bills}), ([20, 50, 50], {"Bearer sk-of-the-operator"}))
 
     spec = {"speaks": "text", "command": ["cat"], "model": vendors.model("openai", instructions="Be brief.")}
     manifest = json.dumps({"kind": "Agent", "metadata": {"name": "b"}, "spec": spec | {"state": "stopped"}})
     assert "spec.model.instructions has no effect" in node.sh("aether apply -f - 2>&1", manifest)
+
+
+@scenario
+def the_shared_key_pays_for_no_answer_in_the_background(node):
+    """The provider would not report its tokens."""
+    vendors = Vendors()
+    node.start(rate=FAST, agents={"spares": 0, "model": vendors.model("responses", secret="key")})
+    node.sh("aether secret create key value=sk-of-the-operator")
+    ada = User(node, "ada")
+    ada.create("a")
+    url, body = request(vendors, "responses", "responses-model")
+    allowed, refused = spend(node, ada, "a", [url, body], [url, body | {"background": True}])
+    same((allowed["status"], refused["status"], len(vendors.bills)), (200, 403, 1))
+    assert "cannot be used with background" in refused["text"], refused
 
 
 @scenario
