@@ -105,7 +105,7 @@ struct HIDTests {
   @Test func theDeviceBelongsToOneAppWithTheCapability() throws {
     let other = try Puppet("other", on: bench)
     #expect(other("hid_init", 2, 1) == -16 && other("hid_key_press", 4) == -16)
-    #expect(try Puppet("bare", on: bench, ["capabilities": 0])("hid_key_press", 4) == -1)
+    #expect(try Puppet("bare", on: bench, ["capabilities": .integer(0)])("hid_key_press", 4) == -1)
     app("hid_key_press", 4)
     _ = bench.shell("app stop puppet")
     #expect(computer.reports.last == HIDReport.keyboard.released)
