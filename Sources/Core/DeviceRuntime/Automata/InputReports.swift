@@ -4,6 +4,9 @@ import DeviceProtocol
 
 /// What the server is told about the inputs of one automaton: which sensors are silent, and the values that wires need.
 final class InputReports {
+  /// Beyond this many changes between two reports, only the last value of each input is sent.
+  private static var changesMax: Int { 64 }
+
   /// The indexes of the inputs that have `silent_after` or are bound to hardware.
   private var sensors: [Int] = []
   /// By variable: whether it has had a reading since the automaton started.
@@ -12,6 +15,8 @@ final class InputReports {
   fileprivate var silent: [Name] = []
   /// The inputs whose changes the server has asked for, with the values that it was sent last.
   fileprivate var watched: [NamedValue] = []
+  /// The values that watched inputs have had since the last report, so that a short press of a button is not lost.
+  fileprivate var changes: [NamedValue] = []
 
   init(of automaton: CompiledAutomaton, bindings: [PortBinding]) {
     hasReading = [Bool](repeating: false, count: automaton.variables.count)
@@ -26,6 +31,11 @@ final class InputReports {
 
   func forgetReadings() { for index in sensors { hasReading[index] = false } }
   func noteReading(of input: Int) { hasReading[input] = true }
+
+  func noteChange(_ change: NamedValue) {
+    guard changes.count < Self.changesMax, watched.contains(where: { $0.name == change.name }) else { return }
+    changes.append(change)
+  }
 
   /// Takes over which sensors have a reading from an earlier version, so that an edit does not show them as silent.
   func keepReadings(of earlier: LoadedAutomaton, for automaton: CompiledAutomaton) {
@@ -52,11 +62,14 @@ final class InputReports {
   fileprivate func postChanges(of automaton: LoadedAutomaton, from device: Device) {
     for position in watched.indices {
       guard let index = automaton.engine.automaton.variable(named: watched[position].name) else { continue }
-      let value = automaton.engine.value(index)
-      guard !value.isSame(watched[position].value) else { continue }
-      watched[position].value = value
-      let number = UInt16(truncatingIfNeeded: index + 1)
-      device.post(.variable(run: automaton.run, variable: number, watched[position], time: device.timestamp))
+      func post(_ value: AutomatonValue) {
+        guard !value.isSame(watched[position].value) else { return }
+        watched[position].value = value
+        let number = UInt16(truncatingIfNeeded: index + 1)
+        device.post(.variable(run: automaton.run, variable: number, watched[position], time: device.timestamp))
+      }
+      for change in changes where change.name == watched[position].name { post(change.value) }
+      post(automaton.engine.value(index))
     }
   }
 }
@@ -81,6 +94,7 @@ extension AutomataPart {
     for automaton in automata {
       if automaton.inputReports.updateSilence(of: automaton) { device.describedChanged(self) }
       if device.isOnline { automaton.inputReports.postChanges(of: automaton, from: device) }
+      if !automaton.inputReports.changes.isEmpty { automaton.inputReports.changes = [] }
     }
   }
 }

@@ -91,7 +91,12 @@ final class LoadedAutomaton {
   var isActive: Bool { engine.execution == .running || engine.execution == .paused }
 
   var portProblems: [[UInt8]] {
-    bound.failing.map { .text("automaton %: the pin or sensor of % does not work", name, $0) }
+    bound.failing.map { variable in
+      let pattern: StaticString =
+        bound.inputs.isOutOfRange(variable)
+        ? "automaton %: the reading of % does not fit its type" : "automaton %: the pin or sensor of % does not work"
+      return .text(pattern, name, variable)
+    }
   }
 
   /// - Parameter neighbours: the other automata on the device.
@@ -187,6 +192,7 @@ final class LoadedAutomaton {
   func take(_ value: AutomatonValue, at input: Int) throws(EngineError) {
     try engine.setInput(input, value, at: time)
     inputReports.noteReading(of: input)
+    inputReports.noteChange(NamedValue(engine.automaton.variables[input].name, engine.value(input)))
     guard !device.isHalted else { return }
     tick()
     // A tick may have gone to another transition.

@@ -15,8 +15,8 @@ final class BoundInputs {
   private static var quickRetryMilliseconds: UInt64 { 500 }
   /// The longest time between two attempts. An input without `silent_after` may also fail for this long.
   private static var slowRetryMilliseconds: UInt64 { 10_000 }
-  /// The most changes of a debounced pin that one reading passes on.
-  private static var changesMax: UInt32 { 16 }
+  /// The most changes of a debounced pin that one reading passes on. The others follow at once.
+  private static var changesMax: Int64 { 16 }
 
   /// One bound input, with its schedule and the record of its attempts.
   private final class Port {
@@ -33,6 +33,10 @@ final class BoundInputs {
     var failures = 0
     var failingSince: UInt64 = 0
     var isFailing = false
+    /// Whether the last reading was beyond what the variable can hold.
+    var isOutOfRange = false
+    /// The pulses or changes of the pin that have been counted, but not passed on yet.
+    var backlog: Int64 = 0
 
     init(_ source: InputSource, _ variable: Variable) {
       self.source = source
@@ -55,6 +59,8 @@ final class BoundInputs {
   /// The inputs that have fallen silent because their hardware does not answer, or that cannot hold its readings.
   var failing: [Name] { ports.filter { $0.isFailing }.map { $0.variable.name } }
 
+  func isOutOfRange(_ name: Name) -> Bool { ports.contains { $0.isOutOfRange && $0.variable.name == name } }
+
   /// Whether an input still has no reading since the start, because its sensor is slow or is being retried.
   var awaitsInitialValues: Bool { ports.contains { $0.awaitsInitialValue } }
 
@@ -73,6 +79,7 @@ final class BoundInputs {
       port.startedAt = nil
       port.needsSetup = true
       port.awaitsInitialValue = true
+      port.backlog = 0
     }
   }
 
@@ -88,6 +95,7 @@ final class BoundInputs {
       port.startedAt = nil
       port.needsSetup = false
       var values: [AutomatonValue] = []
+      var hasMoreChanges = false
       switch sample {
       case .waiting(let time):
         port.startedAt = binding.isWatched ? time : startedAt
@@ -100,24 +108,30 @@ final class BoundInputs {
         continue
       case .value(let value): values = [Self.rounded(value, for: port.variable.type)]
       case .increase(let count):
-        if case .int64(let total)? = engine.value(binding.variable).converted(to: .int64) {
-          values = [.int64(total &+ count)]
-        }
+        port.backlog &+= count
+        values = [Self.adding(port.backlog, to: engine.value(binding.variable))]
       case .changes(let count, let isActive):
-        var remaining = min(max(count, 1), Self.changesMax)
-        while remaining > 0 {
-          values.append(.bool(isActive == (remaining % 2 == 1)))
-          remaining -= 1
+        port.backlog = max(port.backlog + Int64(count), 1)
+        while port.backlog > 0, values.count < Self.changesMax {
+          values.append(.bool(isActive == (port.backlog % 2 == 1)))
+          port.backlog -= 1
+        }
+        hasMoreChanges = port.backlog > 0
+      }
+      port.isOutOfRange = !Self.fits(values[0], port.variable.type)
+      if port.isOutOfRange {
+        device.failedReadings += 1
+      } else {
+        if case .increase = sample { port.backlog = 0 }
+        for value in values {
+          readings.append(Reading(binding: binding, value: value, isInitial: port.awaitsInitialValue))
         }
       }
-      for value in values {
-        readings.append(Reading(binding: binding, value: value, isInitial: port.awaitsInitialValue))
-      }
-      port.dueAt = max(startedAt + port.interval, now + 1)
+      port.dueAt = hasMoreChanges ? now + 1 : max(startedAt + port.interval, now + 1)
       port.answeredAt = now
       port.awaitsInitialValue = false
       port.failures = 0
-      port.isFailing = false
+      port.isFailing = port.isOutOfRange
     }
     return readings
   }
@@ -132,6 +146,7 @@ final class BoundInputs {
     if port.failures == 0 { port.failingSince = now }
     port.failures = min(port.failures + 1, Self.quickAttempts)
     port.needsSetup = true
+    port.isOutOfRange = false
     let isRetrying = port.failures < Self.quickAttempts
     port.dueAt = now + min(port.interval, isRetrying ? Self.quickRetryMilliseconds : Self.slowRetryMilliseconds)
     if !isRetrying { port.awaitsInitialValue = false }
@@ -144,6 +159,20 @@ final class BoundInputs {
     let silentAt = silentAfter > 0 ? answeredAt + silentAfter : port.failingSince + Self.slowRetryMilliseconds
     port.isFailing = now >= silentAt
     if !port.isFailing { port.dueAt = min(port.dueAt, silentAt) }
+  }
+
+  /// Adds pulses to a total. The result fits no variable if it overflows.
+  private static func adding(_ pulses: Int64, to total: AutomatonValue) -> AutomatonValue {
+    if case .float64(let number) = total { return .float64(number + Double(pulses)) }
+    guard case .int64(let number)? = total.converted(to: .int64) else { return .void }
+    let sum = number.addingReportingOverflow(pulses)
+    return sum.overflow ? .void : .int64(sum.partialValue)
+  }
+
+  private static func fits(_ value: AutomatonValue, _ type: ValueType) -> Bool {
+    guard let converted = value.converted(to: type) else { return false }
+    guard case .float32(let number) = converted else { return true }
+    return number.isFinite
   }
 
   /// Rounds a reading for an integer variable, which would otherwise cut its fraction off.

@@ -289,6 +289,49 @@ def thermometers_of_the_kernel(node):
 
 
 @scenario
+def no_pulse_or_press_is_lost(node):
+    chip = models.RegisterChip({0: 0x7FFF})
+    board = Board(node, i2c={0x48: chip})
+    for pin in [5, 6, 7]:
+        board.connect_line(pin)
+    huge = {"name": "value", "byte": 0, "scale": 1e36}
+    chips = [{"name": "huge", "address": 0x48, "steps": [{"write": [0], "read": 2}], "readings": [huge]}]
+    io = [
+        {"variable": "total", "pin": 5, "pulses": "total", "every": "100ms"},
+        {"variable": "button", "pin": 6, "debounce": "20ms", "every": "500ms"},
+        {"variable": "half", "pin": 7, "pulses": "total", "every": "100ms"},
+        {"variable": "small", "sensor": "value", "chip": "huge", "every": "100ms"},
+    ]
+    types = {"total": "int", "button": "bool", "half": "double", "small": "float"}
+    variables = {name: {"type": kind, "direction": "input"} for name, kind in types.items()}
+    variables["presses"] = {"type": "int"}
+    rise = {"triggers": [{"signal": "button", "trigger": "on_rise"}]}
+    press = {"from": "watch", "internal": True, "type": "event", "event": rise, "body": "presses = presses + 1"}
+    board.place(io, variables, {"press": press}, chips=chips)
+    until(lambda: board.problems() == ["automaton room: the reading of small does not fit its type"])
+    chip.registers[0] = 0
+    until(lambda: board.problems() == [])
+
+    node.sh("aether automaton set room total=2147483640 half=0.5")
+    board.toggle(5, 100)
+    board.toggle(7, 20)
+    until(lambda: board.problems() == ["automaton room: the reading of total does not fit its type"])
+    node.sh("aether automaton set room total=0")
+    board.shows(total=50, half=10.5)
+
+    # The automaton gets every press between two readings, and so does a wire.
+    target = {"version": "0.0.1", "config": {"name": "count"}, "variables": variables}
+    target["automata"] = {"states": {"watch": {}}, "transitions": {"press": press}}
+    node.apply("Automaton", "count", wait="Ready", source=target)
+    node.apply("Wire", "button", wait="Ready", **{"from": {"automaton": "room/button"}, "to": {"automaton": "count/button"}})
+    board.toggle(6, 1)
+    until(lambda: board.fleet.call("GET", "/v1/automata/count/state")["variables"]["presses"] == 1)
+    board.toggle(6, 41)
+    board.shows(presses=21)
+    until(lambda: board.fleet.call("GET", "/v1/automata/count/state")["variables"]["presses"] == 21)
+
+
+@scenario
 def pulses_and_presses(node):
     board = Board(node)
     board.connect_line(5)
