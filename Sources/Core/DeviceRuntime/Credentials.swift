@@ -30,6 +30,8 @@ struct Credentials {
 
   private var token: DeviceCredential? { device.setting("token").flatMap { Self.credential(ofToken: $0) } }
 
+  var hasUnspentToken: Bool { token.map { $0.keyID != spentToken } ?? false }
+
   var name: [UInt8]? { identity?.keyID }
 
   /// In the order in which they are tried. A token that was set anew comes first.

@@ -145,6 +145,8 @@ public final class Device {
   public var isOnline: Bool { uplink?.isOnline ?? false }
   /// Whether the server has given it an identity.
   public var isEnrolled: Bool { Credentials(self).name != nil }
+  /// Whether it has a token for which the server has not given it a key yet.
+  public var awaitsKey: Bool { Credentials(self).hasUnspentToken }
   /// The name that the server gave it, or else the one that it wishes for.
   public var name: [UInt8] { Credentials(self).name ?? setting("name") ?? board.traits.name }
   /// Milliseconds since 1970; `nil` until the server or the board has told.

@@ -74,16 +74,12 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
 
   /// Undoes an enrolment that was killed, and stores the settings, which begin a new one if they have a token.
   private func prepareFirstStart(of device: Device) throws {
-    func storeSettings() throws {
-      guard case .failed(_, let reason) = device.configure(settings) else { return }
-      throw AgentError(.invalid, String(decoding: reason, as: UTF8.self))
-    }
-    let backup = certificate.map(CertificateBackup.init)
+    let backup = certificate.map(EnrolmentBackup.init)
     try backup?.settle(device)
     if let backup, let usesMutualTLS = enrolsWithMutualTLS {
-      try backup.beginEnrolment(of: device, usesMutualTLS: usesMutualTLS, storeToken: storeSettings)
+      try backup.beginEnrolment(of: device, with: settings, usesMutualTLS: usesMutualTLS)
     } else {
-      try storeSettings()
+      try device.store(settings)
     }
     settings = []
     hasStarted = true

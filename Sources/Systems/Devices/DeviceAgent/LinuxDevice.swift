@@ -59,6 +59,9 @@ public final class LinuxDevice: Sendable {
   private let certificate: CertificateFile
   /// Whether this start is an enrolment of a device that has a certificate. Its key is useless without that.
   private let replacesCertificate: Bool
+  /// The file with the path of the serial port to the server, and the path that this start's enrolment gives.
+  private let serialFile: String
+  private let newSerialPath: String?
   private let group: EventLoopGroup
 
   /// - Parameters:
@@ -73,6 +76,8 @@ public final class LinuxDevice: Sendable {
     let flash = try FileFlash(path: folder + "/flash", layout)
     let peripherals = try Self.peripherals(hardware, in: folder)
     certificate = CertificateFile(path: folder + "/tls.pem")
+    serialFile = folder + "/serial"
+    newSerialPath = enrolment?.serialPath
     replacesCertificate = try enrolment != nil && certificate.read()?.isEmpty == false
     if let enrolment {
       // `install` writes the digest of the first image, and then that.
@@ -84,12 +89,13 @@ public final class LinuxDevice: Sendable {
           try HostedBoard.install(version: FirmwareVersion(0, 0, 0), trusting: enrolment.firmwareKeys, flash, layout)
         }
       }
-      if let path = enrolment.serialPath {
-        try Files.replace(folder + "/serial", with: Array(path.utf8), durable: true)
+      // An earlier port is kept until the enrolment has succeeded.
+      if let path = enrolment.serialPath, !Files.exists(serialFile) {
+        try Files.replace(serialFile, with: Array(path.utf8))
       }
       try Files.sync(directory: folder)
     }
-    let ways = LinkWays(serialPath: try? Files.text(folder + "/serial"), certificate: certificate)
+    let ways = LinkWays(serialPath: newSerialPath ?? (try? Files.text(serialFile)), certificate: certificate)
     brokers = ways.brokers
     group = try EventLoopGroup(count: 1, name: "device")
     board = LinuxBoard(folder: folder, flash: flash, peripherals: peripherals, ways: ways, loop: group.next())
@@ -172,7 +178,8 @@ public final class LinuxDevice: Sendable {
         let isKnown = device.isDescribed || device.setting("protocol") == [UInt8].text("1")
         let isOnline = device.isOnline && !hasToken && isKnown
         if isOnline, !certificate.exists || board.presentsCertificate {
-          try CertificateBackup(of: certificate).settle(device)
+          if let newSerialPath { try Files.replace(serialFile, with: Array(newSerialPath.utf8)) }
+          try EnrolmentBackup(of: certificate).settle(device)
           return String(decoding: device.name, as: UTF8.self)
         }
         guard MonotonicInstant.now > end else { return nil }
@@ -197,7 +204,7 @@ public final class LinuxDevice: Sendable {
   /// Removes the token, and gives the device its earlier certificate again. Call it on the board's loop.
   private func abandonEnrolment() throws {
     guard let device = board.device else { return }
-    try CertificateBackup(of: certificate).settle(device)
+    try EnrolmentBackup(of: certificate).settle(device)
     _ = device.configure([DataItem.Member(named: "token", .null)])
   }
 
@@ -214,7 +221,7 @@ public final class LinuxDevice: Sendable {
     let board = board
     await board.loop.run { [self] in
       // The error that has ended the enrolment is the one to report. The next start tries this again.
-      if let device = board.device { try? CertificateBackup(of: certificate).settle(device) }
+      if let device = board.device { try? EnrolmentBackup(of: certificate).settle(device) }
       board.switchOff()
     }
     await brokers.leave()

@@ -242,8 +242,9 @@ def a_computer_enrols_and_rotates_with_mutual_tls(node):
     node.kill()
     node.refuses(f"{enrol}{token} --server {url} --timeout 1s", "no session")
     same(file.read_text(), before)
+    node.refuses(f"{enrol}{token} --server wss://127.0.0.1:{free_port()} --timeout 1s", "no session")
     # So does one that is killed.
-    enrolment = node.spawn(f"{enrol}{token} --server {url}")
+    enrolment = node.spawn(f"{enrol}{token} --server wss://127.0.0.1:{free_port()}")
     until(lambda: file.read_text() == "")
     enrolment.kill()
     enrolment.wait()
