@@ -369,6 +369,8 @@ package actor Agent {
   /// Cancels the turns that these users have begun, and restarts the sandbox if one of them has used it. A process can
   /// detach itself from whoever started it, so only a restart is sure to end theirs.
   func endWork(of users: [String]) async throws {
+    guard let user = record.usedBy.first(where: users.contains) else { return }
+    guard record.sandbox != nil else { return recordFile.updateInMemory { $0.usedBy.removeAll(where: users.contains) } }
     if observed.presence == .ready, observed.isInTurn, !spec.servesItself {
       // A runtime that does not answer must not prevent the restart.
       let link = network.link
@@ -376,10 +378,10 @@ package actor Agent {
         try await link.call(.post, "/cancellations", body: ["authors": users.json])
       }
     }
-    guard record.sandbox != nil, let user = record.usedBy.first(where: users.contains) else { return }
     if desired.state != .stopped {
-      journal.add("restarting to end the processes of the removed user \(user)", level: "warn")
-      try await request(.restart)
+      journal.add("the sandbox boots again, to end the processes of the removed user \(user)", level: "warn")
+      // An agent that hibernates is not woken. It boots when it is next used.
+      try await updateSpec { $0.with(["restartedAt": .string(Timestamp.now().description)]) }
     }
     try recordFile.save { $0.usedBy.removeAll(where: users.contains) }
   }
@@ -471,7 +473,8 @@ package actor Agent {
       result.withLock { $0 = copy }
     }
     var lineage = record.lineage ?? .init()
-    lineage.sourceUsedBy = record.usedBy
+    // Only a machine is copied with its processes, and those of a template belong to whoever starts it.
+    if lineage.isMachine, spec.fields.e2bTemplate == nil { lineage.sourceUsedBy = record.usedBy }
     return (result.withLock { $0 }, lineage)
   }
 

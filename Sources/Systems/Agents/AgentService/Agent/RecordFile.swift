@@ -1,13 +1,19 @@
 import AgentsSchema
 import Model
 import Protobuf
+import Synchronization
 import System
 
 /// The file `record` in an agent's folder, which names its sandboxes and holds its keys and counters.
 final class RecordFile {
   private static let version: UInt32 = 1
 
-  private(set) var record = Kept.Agent(version: RecordFile.version)
+  private(set) var record = Kept.Agent(version: RecordFile.version) {
+    didSet {
+      let users = record.usedBy
+      if users != oldValue.usedBy { context.fleet.sandboxUsers.withLock { $0.formUnion(users) } }
+    }
+  }
   /// Why the file cannot be read. A file that cannot be read is never overwritten.
   private(set) var readFailure: String?
   /// Whether the agent has been erased or retired, after which nothing is written.

@@ -51,6 +51,8 @@ package final class AgentFleet: Driver {
   let directory: String
   let staging: String
   package let index = Mutex(Index())
+  /// The users who may have started processes in a sandbox of this node.
+  let sandboxUsers = Mutex<Set<String>>([])
   let observations = AsyncStream.makeStream(of: NodeReport.self)
   /// Known once the daemon serves.
   let entrance = Monitor<(gateway: Gateway, router: Router)?>(nil)

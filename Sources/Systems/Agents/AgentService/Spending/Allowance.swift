@@ -12,8 +12,8 @@ struct Allowance: Equatable, Sendable {
   var elsewhere = Spending()
   /// Whether the owner is a user who has been removed.
   var isRemoved = false
-  /// The members of the owner's team who have been removed.
-  var removedMembers: [String] = []
+  /// Whether a user of that name has been removed, even if a team of the same name goes on.
+  var isRemovedUser = false
 
   /// Throws if the owner may not begin another request.
   ///
@@ -34,7 +34,7 @@ struct Allowance: Equatable, Sendable {
     [
       "owner": .string(account.owner.text), "month": .string(account.month.description),
       "tokensMax": .integer(tokensMax), "costMax": .integer(costMax), "elsewhere": elsewhere.json,
-      "isRemoved": .bool(isRemoved), "removedMembers": removedMembers.json,
+      "isRemoved": .bool(isRemoved), "isRemovedUser": .bool(isRemovedUser),
     ]
   }
 }
@@ -47,6 +47,6 @@ extension Allowance {
     self.init(
       account: Ledger.Account(owner: ExactString(owner), month: month), tokensMax: tokensMax, costMax: costMax,
       elsewhere: Spending(json: json["elsewhere"] ?? [:]), isRemoved: json["isRemoved"] == true,
-      removedMembers: json["removedMembers"].words)
+      isRemovedUser: json["isRemovedUser"] == true)
   }
 }
