@@ -18,6 +18,9 @@ struct SchedulerCore: Sendable {
   /// How long a replica waits for its replacement. Then it moves, since no owner may hold up a drain for ever.
   static let replacementMax = Duration.seconds(600)
 
+  /// How many workloads that have a node one plan reviews. A new leader reviews all, and new work must not wait for that.
+  static let reviewsMax = 1000
+
   /// Each is answered by ``finish(_:retryAt:problem:)``.
   struct Step: Sendable, Equatable {
     enum Action: Sendable, Equatable {
@@ -55,6 +58,7 @@ struct SchedulerCore: Sendable {
   private var targets: [ResourceKey: String] = [:]
   private var busy: Set<ResourceKey> = []
   private var dirty: Set<ResourceKey> = []
+  private var backlog = Backlog()
   /// By the second.
   private var wakes: [Int64: Set<ResourceKey>] = [:]
   private var notBefore: [ResourceKey: Timestamp] = [:]
@@ -174,6 +178,7 @@ struct SchedulerCore: Sendable {
 
   /// When to plan again, unless something changes first.
   var wakeAt: Timestamp? {
+    guard backlog.isEmpty else { return Timestamp(milliseconds: 0) }
     let retry = hasMoreRoom && !blocked.isEmpty ? blockedTriedAt + .seconds(1) : nil
     return [wakes.keys.min().map { Timestamp(milliseconds: $0 * 1000) }, retry].compactMap(\.self).min()
   }
@@ -186,10 +191,9 @@ struct SchedulerCore: Sendable {
       dirty.formUnion(exchange(&blockedMembers, with: []).union(blocked.keys))
       (hasMoreRoom, blockedTriedAt) = (false, now)
     }
-    var (steps, done, open) = ([Step](), Set<ResourceKey>(), dirty)
-    dirty = []
-    // A network stands for its members.
-    for key in open where stored[key] == nil { open.formUnion(inventory.neighbours(of: key).prefix(1)) }
+    var steps: [Step] = []
+    var done: Set<ResourceKey> = []
+    let open = takeDue()
     for key in open.sorted() where stored[key] != nil && !done.contains(key) {
       let group = inventory.group(of: key)
       done.formUnion(group.keys)
@@ -199,8 +203,26 @@ struct SchedulerCore: Sendable {
         steps.append(step)
       }
     }
+    backlog.remove(done.union(open))
     assert(wakes.keys.allSatisfy { $0 * 1000 > now.milliseconds }, "a plan leaves no timer that is already due")
     return steps
+  }
+
+  /// Returns the workloads to review now. If many have changed, most of those with a node wait for later plans.
+  private mutating func takeDue() -> Set<ResourceKey> {
+    let isCrowded = dirty.count > Self.reviewsMax
+    var due: Set<ResourceKey> = []
+    var deferred: [ResourceKey] = []
+    for key in exchange(&dirty, with: []) {
+      guard let workload = stored[key]?.workload else {
+        // A network stands for its members.
+        due.formUnion(inventory.neighbours(of: key).prefix(1))
+        continue
+      }
+      if isCrowded, workload.node != nil { deferred.append(key) } else { due.insert(key) }
+    }
+    backlog.add(deferred)
+    return due.union(backlog.next(atMost: Self.reviewsMax))
   }
 
   private mutating func begin(_ step: Step) {

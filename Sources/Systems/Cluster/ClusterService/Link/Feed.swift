@@ -10,7 +10,15 @@ import Store
 
 /// The leader's side of a worker's mirror: sends what is placed there, and stores what the worker reports.
 final class Feed: Sendable {
+  /// The digests of the resources that the worker has at the start of the session.
+  private enum Digests {
+    case arriving(Set<ResourceDigest>)
+    case complete(Set<ResourceDigest>)
+  }
+
   static let statusBytesMax = 512 << 10
+  /// Further digests are ignored, so their resources are sent again.
+  private static let digestsMax = 1_000_000
 
   private let node: String
   private let gateway: Gateway
@@ -18,10 +26,12 @@ final class Feed: Sendable {
   private let outbox: Channel<Link.Down>
   /// All changes of the store up to this revision are in the outbox.
   private let position = Monitor<Int64>(-1)
+  private let digests: Monitor<Digests>
   private let logger = Logger("cluster")
 
-  init(node: String, _ gateway: Gateway, _ content: Content, to outbox: Channel<Link.Down>) {
+  init(node: String, _ gateway: Gateway, _ content: Content, to outbox: Channel<Link.Down>, awaitsDigests: Bool) {
     (self.node, self.gateway, self.content, self.outbox) = (node, gateway, content, outbox)
+    digests = Monitor(awaitsDigests ? .arriving([]) : .complete([]))
   }
 
   /// The full list, then changes. A worker that is too slow for the log of changes gets a new session.
@@ -55,6 +65,7 @@ final class Feed: Sendable {
     while changes.position < listed { try await takeChanges() }
     var list = selection.flush()
     (list.removed, list.released) = ([], [])
+    list.placed = try await confirmUnchanged(among: list.placed)
     try await send(list)
     try await outbox.send(Link.Down(body: .changes(Link.Changes(endsList: true))))
     while true {
@@ -62,6 +73,36 @@ final class Feed: Sendable {
       try await takeChanges()
       try await send(selection.flush())
     }
+  }
+
+  func take(_ page: Link.Digests) throws {
+    let received = try ResourceDigest.list(in: page.digests)
+    digests.update { state in
+      guard case .arriving(var known) = exchange(&state, with: .complete([])) else { return }
+      known.formUnion(received.prefix(Self.digestsMax - known.count))
+      state = page.isLast ? .complete(known) : .arriving(known)
+    }
+  }
+
+  /// Sends only the digests of the resources that the worker has already, and returns the other resources.
+  private func confirmUnchanged(among resources: [Resource]) async throws -> [Resource] {
+    let known = try await digests.when { state -> Set<ResourceDigest>? in
+      guard case .complete(let known) = state else { return nil }
+      state = .complete([])
+      return known
+    }
+    guard !known.isEmpty else { return resources }
+    var others: [Resource] = []
+    var page = Link.Changes()
+    for resource in resources {
+      let digest = ResourceDigest(of: resource)
+      if known.contains(digest) { digest.append(to: &page.unchanged) } else { others.append(resource) }
+      guard page.unchanged.count >= messageBytesUsual else { continue }
+      try await outbox.send(Link.Down(body: .changes(page)))
+      page = Link.Changes()
+    }
+    if !page.unchanged.isEmpty { try await outbox.send(Link.Down(body: .changes(page))) }
+    return others
   }
 
   /// Returns when what is sent next follows everything that is stored now.

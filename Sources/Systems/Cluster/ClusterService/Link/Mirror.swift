@@ -13,8 +13,10 @@ final class Mirror: Sendable {
   private let content: Content
   private let links: any Links
   private let start: Int64
-  /// What the full list has had so far; `nil` after its end.
-  private let listed = Monitor<Set<ResourceKey>?>([])
+  /// The resources of this worker that the full list has not had so far.
+  private let unlisted = Monitor<Set<ResourceKey>>([])
+  /// The resources whose digests the leader has got, until the end of the full list.
+  private let offered = Monitor<[ResourceDigest: ResourceKey]>([:])
   /// What is to be reported, however often it has changed; with the uid of what is gone.
   private let unreported = Monitor<[ResourceKey: String?]>([:])
   private let lacksRoom = Monitor(false)
@@ -26,6 +28,30 @@ final class Mirror: Sendable {
   }
 
   // MARK: Down
+
+  /// Tells the leader what this worker has. It must be called once, before the first changes are applied.
+  func sendDigests(to outbox: Channel<Link.Up>) async throws {
+    var keys: Set<ResourceKey> = []
+    var keysByDigest: [ResourceDigest: ResourceKey] = [:]
+    var page = Link.Digests()
+    for kind in kinds.mirrored {
+      for resource in try await store.all(kind: kind.kind) {
+        keys.insert(resource.key)
+        // The others include secrets, which each node seals with its own key.
+        guard kind.site.isNode else { continue }
+        let digest = ResourceDigest(of: resource)
+        keysByDigest[digest] = resource.key
+        digest.append(to: &page.digests)
+        guard page.digests.count >= messageBytesUsual else { continue }
+        try await outbox.send(Link.Up(body: .digests(page)))
+        page = Link.Digests()
+      }
+    }
+    unlisted.update { $0 = keys }
+    offered.update { $0 = keysByDigest }
+    page.isLast = true
+    try await outbox.send(Link.Up(body: .digests(page)))
+  }
 
   func apply(_ changes: Link.Changes) async throws {
     var writes: [Write] = []
@@ -59,9 +85,25 @@ final class Mirror: Sendable {
       if case .storageFull = error { lacksRoom.update { $0 = true } }
     }
     unreported.update { for key in differing where $0[key] == nil { $0[key] = .some(nil) } }
-    listed.update { $0?.formUnion(changes.resources.map { ResourceKey($0.key) }) }
-    guard changes.endsList, let wanted = listed.update({ $0.take() }) else { return }
-    let stale = try await Self.all(in: store, kinds) { !wanted.contains($0.key) }
+    let listed = try changes.resources.map { ResourceKey($0.key) } + keys(ofDigests: changes.unchanged)
+    unlisted.update { $0.subtract(listed) }
+    if changes.endsList { try await discardUnlisted() }
+  }
+
+  private func keys(ofDigests bytes: [UInt8]) throws -> [ResourceKey] {
+    let keysByDigest = offered.value
+    return try ResourceDigest.list(in: bytes).map { digest in
+      guard let key = keysByDigest[digest] else { throw APIError.malformed("the list of unchanged resources") }
+      return key
+    }
+  }
+
+  private func discardUnlisted() async throws {
+    offered.update { $0 = [:] }
+    var stale: [Resource] = []
+    for key in unlisted.update({ exchange(&$0, with: []) }).sorted() {
+      if let resource = try await store.find(key) { stale.append(resource) }
+    }
     let deleted = try await catchUp(withDeletionsOf: stale)
     try await Self.discard(stale.filter { !deleted.contains($0.metadata.uid) }, in: store)
   }
@@ -98,15 +140,9 @@ final class Mirror: Sendable {
 
   /// The control loop then removes their work.
   static func discard(in store: ResourceStore, _ kinds: KindRegistry, where isStale: (Resource) -> Bool) async throws {
-    try await discard(all(in: store, kinds, where: isStale), in: store)
-  }
-
-  private static func all(
-    in store: ResourceStore, _ kinds: KindRegistry, where isStale: (Resource) -> Bool
-  ) async throws -> [Resource] {
     var stale: [Resource] = []
     for kind in kinds.mirrored { stale += try await store.all(kind: kind.kind).filter(isStale) }
-    return stale
+    try await discard(stale, in: store)
   }
 
   private static func discard(_ resources: [Resource], in store: ResourceStore) async throws {

@@ -171,7 +171,7 @@ struct NodeServer: Link.ClusterService {
     if session.awaitsRecovery {
       return try await session.run([renew, { try await session.refuse(receive) }])
     }
-    let feed = Feed(node: session.name, gateway, content, to: session.outbox)
+    let feed = Feed(node: session.name, gateway, content, to: session.outbox, awaitsDigests: session.hello.sendsDigests)
     let declarations = Declarations(node: session.name, gateway: gateway, audit: context.audit)
     try await session.run([renew, feed.run, { try await session.take(receive, feed, declarations) }])
   }

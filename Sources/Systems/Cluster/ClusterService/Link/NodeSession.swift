@@ -89,6 +89,7 @@ final class NodeSession: StreamOpener {
       while let message = try await receive() {
         switch message.body {
         case .reports(let reports): try await feed.store(reports.reports)
+        case .digests(let page): try feed.take(page)
         case .declaration(let declaration):
           try await running.when { count -> Bool? in
             guard count < Self.declarationsMax else { return nil }

@@ -176,6 +176,7 @@ final class Uplink: Sendable {
       let mirror = authority == nil ? Mirror(context.store, kinds, content, links) : nil
       var hello = hello
       hello.epoch = state.value.saved.worker?.epoch ?? 0
+      hello.sendsDigests = mirror != nil
       outbox.post(Link.Up(body: .hello(hello)))
       var jobs: [Job] = [
         {
@@ -193,7 +194,9 @@ final class Uplink: Sendable {
             switch message.body {
             case .welcome(let welcome):
               heartbeats.set(timeout: .milliseconds(max(1000, welcome.timeoutMilliseconds)))
+              let isFirst = state.value.session == nil
               try await take(welcome, session)
+              if isFirst { try await mirror?.sendDigests(to: outbox) }
             case .epoch(let epoch): try await save { $0.worker?.epoch = epoch }
             case .changes(let changes):
               try await mirror?.apply(changes)
