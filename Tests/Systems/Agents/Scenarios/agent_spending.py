@@ -179,6 +179,20 @@ def a_program_gets_only_the_listed_models_and_the_limit(node):
 
 
 @scenario
+def the_shared_key_pays_for_no_answer_in_the_background(node):
+    """The provider would not report its tokens."""
+    vendors = Vendors()
+    node.start(rate=FAST, agents={"spares": 0, "model": vendors.model("responses", secret="key")})
+    node.sh("aether secret create key value=sk-of-the-operator")
+    ada = User(node, "ada")
+    ada.create("a")
+    url, body = request(vendors, "responses", "responses-model")
+    allowed, refused = spend(node, ada, "a", [url, body], [url, body | {"background": True}])
+    same((allowed["status"], refused["status"], len(vendors.bills)), (200, 403, 1))
+    assert "cannot be used with background" in refused["text"], refused
+
+
+@scenario
 def any_rule_with_a_key_is_counted(node):
     vendors = Vendors(lambda _, body: Plan("word " * 400, failure=body.get("failure")))
     node.start(rate=FAST, agents={"spares": 0, "allowedModels": ["cheap"]})
