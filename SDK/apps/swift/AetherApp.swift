@@ -1880,20 +1880,6 @@ public enum Mesh {
   /// Needs mesh.
   /// No such device on this host: ENODEV.
   @discardableResult
-  public static func getNodes(into: inout Int32, count: Int32) throws(AppError) -> Int32 {
-    try AppError.check(host_mesh_get_nodes(&into, count))
-  }
-
-  /// Needs mesh.
-  /// No such device on this host: ENODEV.
-  @discardableResult
-  public static func getStats(into: inout Int32) throws(AppError) -> Int32 {
-    try AppError.check(host_mesh_get_stats(&into))
-  }
-
-  /// Needs mesh.
-  /// No such device on this host: ENODEV.
-  @discardableResult
   public static func distributeApp(destination: Span<UInt8>, name: Text, module: Span<UInt8>) throws(AppError) -> Int32 {
     if destination.count != 8 { throw AppError.einval }
     return try AppError.check(destination.withUnsafeBytes { destination in name.withText { name in module.withUnsafeBytes { module in host_mesh_distribute_app(destination.baseAddress, name, module.baseAddress, UInt32(truncatingIfNeeded: module.count)) } } })

@@ -254,3 +254,44 @@ extension Apps {
     return Array(room.prefix(Int(count)))
   }
 }
+
+extension Mesh {
+  /// Returns the records of up to `count` neighbors, which have 52 bytes each.
+  public static func neighbors(count: Int32 = 32) throws(AppError) -> [[UInt8]] {
+    let recordSize = 52
+    let capacity = min(max(count, 0), 32)
+    var words = [Int32](repeating: 0, count: Int(capacity) * recordSize / 4)
+    let found = Int(try AppError.check(host_mesh_get_nodes(&words, capacity)))
+    return words.withUnsafeBytes { bytes in
+      (0..<found).map { Array(bytes[($0 * recordSize)...].prefix(recordSize)) }
+    }
+  }
+
+  /// Returns six counters: neighbors found, messages sent and received, frames relayed, routes, and 0.
+  public static func statistics() throws(AppError) -> [UInt32] {
+    var counters = [Int32](repeating: 0, count: 6)
+    _ = try AppError.check(host_mesh_get_stats(&counters))
+    return counters.map { UInt32(bitPattern: $0) }
+  }
+
+  @available(*, deprecated, renamed: "begin(node:name:role:interval:)")
+  @discardableResult
+  public static func begin(chip: Int32, key: Text, channel: Int32, power: Int32) throws(AppError) -> Int32 {
+    try begin(node: chip, name: key, role: channel, interval: power)
+  }
+
+  @available(*, deprecated, message: "It stores only the first four bytes. Use neighbors(count:).")
+  @discardableResult
+  public static func getNodes(into: inout Int32, count: Int32) throws(AppError) -> Int32 {
+    let records = try neighbors(count: count)
+    if let first = records.first { into = first.withUnsafeBytes { $0.loadUnaligned(as: Int32.self) } }
+    return Int32(records.count)
+  }
+
+  @available(*, deprecated, message: "It stores only the first counter. Use statistics().")
+  @discardableResult
+  public static func getStats(into: inout Int32) throws(AppError) -> Int32 {
+    into = Int32(bitPattern: try statistics()[0])
+    return 0
+  }
+}

@@ -1645,18 +1645,6 @@ pub mod mesh {
 
     /// Needs mesh.
     /// No such device on this host: ENODEV.
-    pub fn get_nodes(into: &mut i32, count: i32) -> crate::Result<i32> {
-        crate::check(unsafe { super::raw::mesh_get_nodes(into, count) })
-    }
-
-    /// Needs mesh.
-    /// No such device on this host: ENODEV.
-    pub fn get_stats(into: &mut i32) -> crate::Result<i32> {
-        crate::check(unsafe { super::raw::mesh_get_stats(into) })
-    }
-
-    /// Needs mesh.
-    /// No such device on this host: ENODEV.
     pub fn distribute_app(destination: &[u8; 8], name: crate::Text, module: &[u8]) -> crate::Result<i32> {
         crate::check(unsafe { super::raw::mesh_distribute_app(destination.as_ptr(), name.as_ptr(), module.as_ptr(), module.len() as u32) })
     }

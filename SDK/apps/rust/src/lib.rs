@@ -191,6 +191,40 @@ impl<const SIZE: usize> Default for Ring<SIZE> {
     }
 }
 
+/// The mesh of a radio.
+pub mod mesh {
+    pub use crate::functions::mesh::*;
+
+    /// Fills in the records of neighbors, and returns how many it has written.
+    pub fn neighbors(into: &mut [[u8; 52]]) -> crate::Result<i32> {
+        crate::check(unsafe { crate::raw::mesh_get_nodes(into.as_mut_ptr().cast(), into.len() as i32) })
+    }
+
+    /// Returns six counters: neighbors found, messages sent and received, frames relayed, routes, and 0.
+    pub fn statistics() -> crate::Result<[u32; 6]> {
+        let mut counters = [0; 6];
+        crate::check(unsafe { crate::raw::mesh_get_stats(counters.as_mut_ptr().cast()) })?;
+        Ok(counters)
+    }
+
+    #[deprecated(note = "It stores only the first four bytes. Use neighbors.")]
+    pub fn get_nodes(into: &mut i32, count: i32) -> crate::Result<i32> {
+        let mut records = [[0; 52]; 32];
+        let found = neighbors(&mut records[..count.clamp(0, 32) as usize])?;
+        if found > 0 {
+            let first = records[0];
+            *into = i32::from_le_bytes([first[0], first[1], first[2], first[3]]);
+        }
+        Ok(found)
+    }
+
+    #[deprecated(note = "It stores only the first counter. Use statistics.")]
+    pub fn get_stats(into: &mut i32) -> crate::Result<i32> {
+        *into = statistics()?[0] as i32;
+        Ok(0)
+    }
+}
+
 #[panic_handler]
 fn panic(_: &core::panic::PanicInfo) -> ! {
     let _ = host::printf_native(text!("panic"));

@@ -33,9 +33,12 @@ struct Binding: Sendable {
   var hasSafeForm: Bool {
     switch row.family {
     case .libc, .legacy, .memory: false
-    default: symbol == row.name
+    default: symbol == row.name && !Self.wrappedByHand.contains(row.name)
     }
   }
+
+  /// These write more than their released C types say, so their safe forms are in Guest.swift and lib.rs.
+  private static let wrappedByHand: Set<String> = ["mesh_get_nodes", "mesh_get_stats"]
 
   /// Functions whose result may be any number: a negative one is not an error.
   static let plainNumbers: Set<String> = [
