@@ -50,7 +50,7 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     device.add(TimeClient(device, sockets: sockets))
     if let apps { device.add(apps) }
     #if HAS_RADIO
-      if let apps { addRadio(to: device, for: apps) }
+      addRadio(to: device, for: appsPart)
     #endif
     if let updates { device.add(updates) }
     if let management { device.add(management) }

@@ -44,10 +44,20 @@ struct FunctionRecord {
   var frameBytes: Int32 = 0
   /// The fuel for a call.
   var cost: Int32 = 0
+  /// Holds ``position`` above the bit of ``isDeclared``, because a large module has hundreds of these records.
+  var packedFields: UInt32 = 0
+
   /// Where its body is in the module.
-  var position: UInt32 = 0
+  var position: UInt32 {
+    get { packedFields >> 1 }
+    set { packedFields = newValue << 1 | packedFields & 1 }
+  }
+
   /// Whether `ref.func` may name it.
-  var isDeclared = false
+  var isDeclared: Bool {
+    get { packedFields & 1 != 0 }
+    set { packedFields = position << 1 | (newValue ? 1 : 0) }
+  }
 }
 
 struct MemoryRecord {

@@ -350,6 +350,8 @@ struct Loader {
       else {
         throw .elementBounds
       }
+      heap.release(UnsafeMutableRawPointer(mutating: segment.start))
+      elements[index].start = nil
       elements[index].count = 0
     }
     for index in 0..<data.count where data[index].target != nil {
