@@ -114,12 +114,7 @@ extension Guest {
         return HostFunction.done
       }
     }
-    if native == .gpio_write {
-      return HostFunction(context: context, tag: tag, isLeaf: true) { context, slots, _ in
-        Unmanaged<Guest>.fromOpaque(context.unsafelyUnwrapped)._withUnsafeGuaranteedRef { $0.writePin(slots) }
-        return HostFunction.done
-      }
-    }
+    if native == .gpio_write { return HostFunction(context: context, tag: tag, isLeaf: true, body: writeGuestPin) }
     if native.rawValue >= Native.get_time_ms.rawValue, native.rawValue <= Native.wdt_pet.rawValue {
       return HostFunction(context: context, tag: tag, isLeaf: true) { context, slots, tag in
         Unmanaged<Guest>.fromOpaque(context.unsafelyUnwrapped)._withUnsafeGuaranteedRef {

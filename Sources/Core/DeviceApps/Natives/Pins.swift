@@ -1,6 +1,13 @@
 import DeviceRuntime
 import MicroWasm
 
+/// The body of `gpio_write`. Unlike a closure, a C function is called without a thunk.
+@c(aether_app_write_pin) @_optimize(speed)
+func writeGuestPin(_ context: UnsafeMutableRawPointer?, _ slots: Slots, _ tag: UInt32) -> UInt8 {
+  Unmanaged<Guest>.fromOpaque(context.unsafelyUnwrapped)._withUnsafeGuaranteedRef { $0.writePin(slots) }
+  return HostFunction.done
+}
+
 /// GPIO, PWM, ADC, I2C and sensors. A pin or channel belongs to the first app that sets it up, until that ends.
 extension Guest {
   private enum Flag {
@@ -58,7 +65,7 @@ extension Guest {
   }
 
   /// `gpio_write`.
-  @_optimize(speed) func writePin(_ slots: Slots) {
+  @_transparent fileprivate func writePin(_ slots: Slots) {
     let pin = Int(Int32(truncatingIfNeeded: slots[0]))
     let flags = flags(of: pin)
     guard flags & Flag.output != 0 else { return refusePin(slots) }
