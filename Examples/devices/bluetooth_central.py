@@ -16,6 +16,7 @@ from bumble.device import Device, Peer
 from bumble.gatt import (
     GATT_HUMAN_INTERFACE_DEVICE_SERVICE,
     GATT_REPORT_CHARACTERISTIC,
+    GATT_REPORT_REFERENCE_DESCRIPTOR,
     GATT_SERVICE_CHANGED_CHARACTERISTIC,
 )
 from bumble.hci import Address
@@ -28,6 +29,8 @@ APP_CONTROL = UUID("414B4952-0001-0001-0001-000000000004")
 COMMAND = UUID("A1524C02-0002-4E56-8D4E-494B52413001")
 RESPONSE = UUID("A1524C02-0003-4E56-8D4E-494B52413001")
 START, COMMIT, COMPLETE = 1, 3, 4
+# The keyboard's input report has the ID 1 and the type 1.
+KEYBOARD_INPUT = bytes([1, 1])
 # These are the keys of a US keyboard from usage 4 on, without and with Shift.
 PLAIN_KEYS = "abcdefghijklmnopqrstuvwxyz1234567890\n\x1b\b\t -=[]\\#;'`,./"
 SHIFTED_KEYS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ!@#$%^&*()\n\x1b\b\t _+{}|~:"~<>?'
@@ -79,12 +82,15 @@ async def read_line(peer: Peer, service_changes: asyncio.Queue[bytes]) -> str:
         await service_changes.get()
     reports: asyncio.Queue[bytes] = asyncio.Queue()
     for characteristic in await services[0].discover_characteristics([GATT_REPORT_CHARACTERISTIC]):
-        if characteristic.properties & characteristic.Properties.NOTIFY:
+        await characteristic.discover_descriptors()
+        reference = characteristic.get_descriptor(GATT_REPORT_REFERENCE_DESCRIPTOR)
+        if reference and await reference.read_value() == KEYBOARD_INPUT:
             await characteristic.subscribe(reports.put_nowait)
+            break
     line = ""
     while not line.endswith("\n"):
         report = await reports.get()
-        is_key_press = len(report) == 8 and 4 <= report[2] < 4 + len(PLAIN_KEYS)
+        is_key_press = 4 <= report[2] < 4 + len(PLAIN_KEYS)
         if is_key_press:
             has_shift = report[0] & 0x22
             line += (SHIFTED_KEYS if has_shift else PLAIN_KEYS)[report[2] - 4]

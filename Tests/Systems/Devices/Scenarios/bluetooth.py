@@ -34,7 +34,10 @@ from device_radios import (
 )
 from fleet import Fleet
 from hid_reports import Descriptor, build_app, check_controls
-from node import main, same, scenario, until
+from node import main, same, scenario, scenarios, until
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 SERVICE_CHANGED = "2A05"
 COUNTER_SERVICE, COUNTER_ECHO, COUNTER_COUNT = (f"19b1000{n}-e8f2-537e-4f6c-d104768a1214" for n in range(3))

@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import guides
+from bench import eventually
 from bluetooth import WithBluetooth, check_app_service, check_hid
 from boards import BUILT
 from bumble_radio import Radio
@@ -16,9 +17,11 @@ from device_radios import OTA_CONTROL, OTA_DATA
 from emulators import HERE, Pico
 from fleet import Fleet
 from hid_reports import Descriptor, check_controls
-from node import PROJECT, Collected, main, same, scenario, write
-from real_boards import eventually
+from node import PROJECT, Collected, main, same, scenario, scenarios, write
 from wifi_boards import NRF52840DKWithModule, NucleoWithModule, PicoWithModule
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 BLUETOOTH_GUIDE = Path(PROJECT, "docs/guides/bluetooth.md").read_text()
 USB_GUIDE = Path(PROJECT, "docs/guides/usb-keyboard.md").read_text()

@@ -6,7 +6,10 @@ import subprocess
 
 from board_network import build_gateway, echoes
 from fleet import Fleet
-from node import PATIENCE, Collected, Skipped, free_port, main, same, scenario, until
+from node import PATIENCE, Collected, Skipped, free_port, main, same, scenario, scenarios, until
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 # An address from the range for documentation, which the scenario gives to its own network namespace.
 OWN_ADDRESS = "203.0.113.7"

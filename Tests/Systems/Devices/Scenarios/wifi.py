@@ -11,12 +11,15 @@ import sys
 import time
 from pathlib import Path
 
+from bench import eventually
 from board_network import TOKEN, build_gateway, echoes
 from boards import BUILT, LAMP, Boards, Console
 from esp_at import HOST, Module
 from fleet import Fleet
-from node import PATIENCE, PROJECT, Collected, free_port, main, same, scenario, until
-from real_boards import eventually
+from node import PATIENCE, PROJECT, Collected, free_port, main, same, scenario, scenarios, until
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 GUIDE = Path(PROJECT, "docs/guides/wifi.md").read_text()
 FIRMWARE = BUILT + "-automata-apps-wifi"

@@ -8,8 +8,11 @@ import tty
 
 from boards import BUILT
 from emulators import HERE, NRF52840DK, NucleoH753ZI, Pico
-from node import main, same, scenario
+from node import main, same, scenario, scenarios
 from wifi import NAME, Shed, follow_the_guide
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 FIRMWARE = BUILT + "-automata-wifi"
 
