@@ -153,6 +153,12 @@ def is_first_tier(entries: list[str]) -> bool:
     return set(entries) <= set(tier_entries("1"))
 
 
+def firmware_job(name: str, features: str, boards: list[str]) -> Job:
+    """Returns the job that builds the firmware of these boards with other features than the default."""
+    loop = "for board; do BOARD=$board scripts/building/build-board; done"
+    return Job(name, ["sh", "-ec", loop, name, *boards], ["board"], {"FEATURES": features})
+
+
 def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> list[Job]:
     """Returns the jobs that build or install what tests need. Each does nothing if its result is up to date."""
     # The programs are not among these modules, so that they are not linked again while scenarios run them.
@@ -171,6 +177,7 @@ def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> lis
     python_lists = ["packages.pip"]
     if not is_first_tier(entries):
         python_lists.append("packages.test-all.pip")
+    real_boards = ["nrf52840dk", "nucleo-h753zi", "pico", "pico2"]
     return [
         Job("programs", programs, lock="swift"),
         Job("helper", ["scripts/building/build-init"], ["programs"]),
@@ -180,15 +187,10 @@ def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> lis
         Job("engine", ["scripts/building/build-toolchain"]),
         Job("board", ["scripts/building/build-board"]),
         Job("ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all", "CORPUS": "yes"}),
-        Job("wifi-board", ["scripts/building/build-board"], ["board"], {"FEATURES": "automata apps wifi"}),
-        Job("wifi-ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all", "FEATURES": "automata wifi"}),
-        Job(
-            "bluetooth-ports",
-            ["scripts/building/build-board"],
-            ["board"],
-            {"BOARD": "all", "FEATURES": "apps bluetooth"},
-        ),
-        Job("hid-port", ["scripts/building/build-board"], ["board"], {"BOARD": "pico", "FEATURES": "apps hid"}),
+        firmware_job("wifi-board", "automata apps wifi", ["mps2-an386"]),
+        firmware_job("wifi-ports", "automata wifi", real_boards),
+        firmware_job("bluetooth-ports", "apps bluetooth", ["mps2-an386", *real_boards]),
+        firmware_job("hid-ports", "apps hid", ["pico", "pico2"]),
         Job("riscv", ["scripts/setup", "riscv"]),
         Job("library", ["scripts/building/build-library"], [], {"PROCESSOR": "riscv32"}),
         Job("radio-firmware", ["scripts/building/build-board"], ["board"], {"BOARD": "pico", "FEATURES": "apps radio"}),

@@ -17,7 +17,7 @@ OWN_ADDRESS = "203.0.113.7"
 
 @scenario
 def an_app_uses_sockets_and_a_broker(node):
-    if os.readlink("/proc/self/ns/net") == os.readlink("/proc/1/ns/net"):
+    if os.geteuid() != 0 or os.environ.get("AETHER_SHARED_NETWORK"):
         raise Skipped("it needs a network namespace")
     node.sh(f"ip address add {OWN_ADDRESS}/32 dev lo")
     fleet = Fleet(node, mqtt=True, apps={"allowUnsigned": True})
@@ -61,4 +61,5 @@ def an_app_uses_sockets_and_a_broker(node):
     until(lambda: not node.sh("ss --no-header --listening --tcp 'sport = 8080'"))
 
 
-main()
+if __name__ == "__main__":
+    main()
