@@ -2,7 +2,6 @@
 
 import os
 import re
-import socket
 import struct
 import subprocess
 import sys
@@ -17,35 +16,14 @@ from device_radios import OTA_CONTROL, OTA_DATA
 from emulators import HERE, Pico
 from fleet import Fleet
 from hid_reports import Descriptor, check_controls
-from node import PROJECT, Collected, main, same, scenario, scenarios, write
-from wifi_boards import NRF52840DKWithModule, NucleoWithModule, PicoWithModule
+from module_boards import MPS2WithModule, NRF52840DKWithModule, NucleoWithModule, PicoWithModule
+from node import PROJECT, main, same, scenario, scenarios, write
 
 # The imported files have scenarios of their own.
 scenarios.clear()
 
 BLUETOOTH_GUIDE = Path(PROJECT, "docs/guides/bluetooth.md").read_text()
 USB_GUIDE = Path(PROJECT, "docs/guides/usb-keyboard.md").read_text()
-
-
-class MPS2:
-    """Takes the file of `aether device image`. `module_line` is the other end of its UART for a module."""
-
-    name = "mps2-an386"
-
-    def __init__(self, node, file, link):
-        os.truncate(file, 16 << 20)
-        self.connection, theirs = socket.socketpair()
-        self.module_line = self.connection.fileno()
-        command = (
-            "qemu-system-arm -display none -monitor none -machine mps2-an386,memory-backend=flash -nic none "
-            f"-object memory-backend-file,id=flash,size=16M,share=on,mem-path={file} -global armv7m.init-nsvtor=0x21000000 "
-            f"-serial null -serial pty -chardev socket,id=module,fd={theirs.fileno()} -serial chardev:module"
-        )
-        process = node.spawn(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[theirs.fileno()])
-        theirs.close()
-        os.symlink(
-            re.search(r"/dev/pts/\d+", Collected(process.stdout).until(lambda line: "/dev/pts/" in line))[0], link
-        )
 
 
 class PicoOnHIDHost(Pico):
@@ -125,7 +103,7 @@ def follow_the_bluetooth_guide(node, kind):
 
 @scenario
 def an_app_arrives_over_bluetooth_and_types(node):
-    follow_the_bluetooth_guide(node, MPS2)
+    follow_the_bluetooth_guide(node, MPS2WithModule)
 
 
 @scenario
@@ -145,7 +123,7 @@ def the_guide_on_a_pico(node):
 
 @scenario
 def apps_use_bluetooth_on_a_board(node):
-    desk = Desk(node, MPS2, BLUETOOTH_GUIDE)
+    desk = Desk(node, MPS2WithModule, BLUETOOTH_GUIDE)
     check_app_service(desk)
     check_hid(desk, desk.paired_phone())
     desk.check_no_crash()
@@ -154,7 +132,7 @@ def apps_use_bluetooth_on_a_board(node):
 
 @scenario
 def firmware_that_is_too_large_for_a_file_goes_to_its_slot(node):
-    desk = Desk(node, MPS2, BLUETOOTH_GUIDE)
+    desk = Desk(node, MPS2WithModule, BLUETOOTH_GUIDE)
     phone = desk.paired_phone()
     phone.open_services()
     node.sh(

@@ -16,6 +16,7 @@ from board_network import TOKEN, build_gateway, echoes
 from boards import BUILT, LAMP, Boards, Console
 from esp_at import HOST, Module
 from fleet import Fleet
+from module_boards import MPS2WithModule
 from node import PATIENCE, PROJECT, Collected, free_port, main, same, scenario, scenarios, until
 
 # The imported files have scenarios of their own.
@@ -31,25 +32,14 @@ CREDENTIALS = f"--set wifi.ssid=Garden --set secret.wifi={shlex.quote(PASSWORD)}
 TOOLS = os.path.dirname(sys.executable)
 
 
-class MPS2:
-    """Takes the file of `aether device image`. `module_line` is the other end of its UART for a module."""
+class MPS2(MPS2WithModule):
+    """Has its console, and not its link, on the pseudo-terminal."""
 
-    name = "mps2-an386"
+    uarts = "-serial pty -serial null"
 
-    def __init__(self, node, file, _link):
-        os.truncate(file, 16 << 20)
-        self.connection, theirs = socket.socketpair()
-        # A small buffer lets the module notice soon that the board is not reading.
-        self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
-        self.module_line = self.connection.fileno()
-        command = (
-            "qemu-system-arm -display none -monitor none -machine mps2-an386,memory-backend=flash -nic none "
-            f"-object memory-backend-file,id=flash,size=16M,share=on,mem-path={file} -global armv7m.init-nsvtor=0x21000000 "
-            f"-serial pty -serial null -chardev socket,id=module,fd={theirs.fileno()} -serial chardev:module"
-        )
-        process = node.spawn(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[theirs.fileno()])
-        theirs.close()
-        self.console = Console(re.search(r"/dev/pts/\d+", Collected(process.stdout).until(lambda line: "/dev/pts/" in line))[0])
+    def __init__(self, node, file, link):
+        super().__init__(node, file, link)
+        self.console = Console(link)
 
 
 class Shed:
