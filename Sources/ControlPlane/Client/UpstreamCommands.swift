@@ -17,8 +17,10 @@ enum UpstreamCommands {
       """,
     subcommands: [request, install, show, remove])
 
-  private static let request = Command("request", "Print a signing request for the daemon's CA") { arguments in
-    try Output.write(V1.Upstream(try await APIClient(arguments).call("GET", path)).request)
+  private static let request = Command("request", "Print a signing request for the daemon's CA", options: [.json]) {
+    arguments in
+    let answer = try await APIClient(arguments).call("GET", path)
+    try Output.write(answer, arguments, or: V1.Upstream(answer).request)
     return 0
   }
 

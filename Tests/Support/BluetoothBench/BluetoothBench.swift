@@ -7,12 +7,20 @@ public final class ScriptedController: HCITransport {
   /// Whether it has no buffers for LE, and shares those of classic Bluetooth.
   public var sharesBuffers = false
   public var unread: [UInt8] = []
+  public private(set) var isOpen = false
   public private(set) var opcodes: [Int] = []
   /// The ACL packets that the host has sent.
   public var dataPackets: [[UInt8]] = []
 
-  public func open() -> Bool { true }
-  public func close() { unread = [] }
+  public func open() -> Bool {
+    isOpen = true
+    return true
+  }
+
+  public func close() {
+    isOpen = false
+    unread = []
+  }
 
   public func read() -> [UInt8] {
     defer { unread = [] }
@@ -77,7 +85,8 @@ public final class BluetoothBench: BondStore {
     let end = now + milliseconds
     for _ in 0..<100_000 {
       let deadline = host.advance(now: now)
-      guard controller.unread.isEmpty else { continue }
+      // After a fault, the host reads nothing until it opens the controller again.
+      if controller.isOpen, !controller.unread.isEmpty { continue }
       if now == end, deadline > now { return }
       now = min(max(deadline, now), end)
     }

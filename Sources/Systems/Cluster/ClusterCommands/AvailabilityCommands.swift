@@ -2,6 +2,7 @@ import Arguments
 import Client
 import ClusterSchema
 import CommonSchema
+import Glibc
 import JSON
 import Model
 
@@ -48,28 +49,35 @@ enum AvailabilityCommands {
       """,
     options: [
       .flag("dry-run", nil, "Only show the revision of this host, and the control planes that would be removed"),
-      .flag("force", nil, "Do not ask for confirmation"), timeout,
+      .flag("force", nil, "Do not ask for confirmation"), timeout, .json,
     ]
   ) { arguments in
     let client = try APIClient(arguments)
     let path = "/v1/cluster/recover-quorum"
     _ = try Waiting.deadline(arguments)
     let plan = V1.QuorumRecovery(try await client.call("POST", path, body: ["dryRun": true]))
-    try Output.write("\(plan.node) has the store up to revision \(plan.revision); any later write will be lost\n")
+    var summary = "\(plan.node) has the store up to revision \(plan.revision); any later write will be lost\n"
     if !plan.removed.isEmpty {
-      try Output.write("these control planes will be removed permanently: \(plan.removed.joined(separator: ", "))\n")
+      summary += "these control planes will be removed permanently: \(plan.removed.joined(separator: ", "))\n"
     }
-    guard !arguments.flag("dry-run") else { return 0 }
+    guard !arguments.flag("dry-run") else {
+      try Output.write(plan.json, arguments, or: summary)
+      return 0
+    }
+    // With JSON, the standard output has only the result.
+    let dialog = arguments.wantsJSON ? STDERR_FILENO : STDOUT_FILENO
+    try Output.write(summary, to: dialog)
     if !arguments.flag("force") {
-      try Output.write("Are you sure? [y/N] ")
+      try Output.write("Are you sure? [y/N] ", to: dialog)
       guard ["y", "yes"].contains(readLine()?.lowercased()) else {
-        try Output.write("nothing was changed\n")
+        try Output.write("nothing was changed\n", to: dialog)
         return 1
       }
     }
     let done = V1.QuorumRecovery(try await client.call("POST", path, body: ["dryRun": false]))
     try await waitForEtcd(client, try Waiting.deadline(arguments)) { $0.count == 1 }
-    try Output.write("\(done.node) leads the cluster again, from revision \(done.revision)\n")
+    let text = "\(done.node) leads the cluster again, from revision \(done.revision)\n"
+    try Output.write(done.json, arguments, or: text)
     return 0
   }
 
@@ -79,13 +87,13 @@ enum AvailabilityCommands {
       All nodes must be connected. The daemons of control planes restart in place three times, and workloads
       keep running. Join tokens are revoked. The rotation goes on without this command; run it again to wait.
       """,
-    options: [timeout]
+    options: [timeout, .json]
   ) { arguments in
     let client = try APIClient(arguments)
     let deadline = try Waiting.deadline(arguments)
     let path = "/v1/cluster/rotation"
     let start = V1.KeyRotationStart(try await client.call("POST", path))
-    if start.clusterKey == true { try Output.write("cluster key replaced\n") }
+    if start.clusterKey == true, !arguments.wantsJSON { try Output.write("cluster key replaced\n") }
     try await Waiting.poll(deadline) {
       guard let status = try? V1.KeyRotationStatus(await client.call("GET", path)) else {
         return (false, "the control planes are restarting")
@@ -93,7 +101,7 @@ enum AvailabilityCommands {
       let reasons = status.pending.map { "waiting for \($0.node): \(Readable.whole($0.reason))" }
       return (status.step == nil && reasons.isEmpty, reasons.first ?? "the next step has not begun")
     }
-    try Output.write("CA replaced on all nodes\n")
+    try Output.write(start.json, arguments, or: "CA replaced on all nodes\n")
     return 0
   }
 
