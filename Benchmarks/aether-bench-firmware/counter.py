@@ -30,7 +30,9 @@ class Counter:
     def ask(self, command, **arguments):
         self.monitor.write(json.dumps({"execute": command, "arguments": arguments}) + "\n")
         self.monitor.flush()
-        answer = next(answer for answer in map(json.loads, self.monitor) if "event" not in answer and "QMP" not in answer)
+        answer = next(
+            answer for answer in map(json.loads, self.monitor) if "event" not in answer and "QMP" not in answer
+        )
         assert "return" in answer, answer
         return answer["return"]
 

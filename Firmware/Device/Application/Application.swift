@@ -36,7 +36,8 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     #if HAS_APPS
       var limits = AppLimits()
       limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
-      let appsPart = AppsPart(device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
+      let appsPart = AppsPart(
+        device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
       let apps: (any AppInstaller)? = appsPart
     #else
       let apps: (any AppInstaller)? = nil

@@ -179,7 +179,8 @@ public final class BluetoothServices: DevicePart {
       do throws(UploadFailure) {
         try makeRoom(for: .firmware)
         upload = try Upload(
-          .firmware, size: Int64(value.littleWord(at: 1)), arguments: ["purpose": "firmware"], on: device, updates: updates)
+          .firmware, size: Int64(value.littleWord(at: 1)), arguments: ["purpose": "firmware"], on: device,
+          updates: updates)
       } catch { return endOTA(error) }
     case 2:
       if receiving(.firmware) != nil { upload = nil }

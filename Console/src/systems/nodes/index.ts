@@ -36,8 +36,8 @@ export const nodes: System = {
           title: "Drain",
           icon: out,
           when: ({ spec }) => spec.drain !== true,
-          confirm: "The workloads of all owners are stopped there, and started on other nodes with their data. "
-            + "Replicas with data, a host directory or rollout.surge: 0 stop before their successors start.",
+          confirm: "The workloads of all owners are stopped there, and started on other nodes with their data. " +
+            "Replicas with data, a host directory or rollout.surge: 0 stop before their successors start.",
           ...change("drain", { drain: true }),
         },
       ],

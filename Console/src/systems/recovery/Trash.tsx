@@ -146,7 +146,9 @@ export default function Trash() {
         <Notice tone="warn">The trash of unreachable nodes is not listed: {data.unreachable.join(", ")}.</Notice>
       )}
       {!!data?.pending?.length && (
-        <Notice tone="warn">These deletions wait for their nodes: {data.pending.map(pendingTitleOf).join(", ")}.</Notice>
+        <Notice tone="warn">
+          These deletions wait for their nodes: {data.pending.map(pendingTitleOf).join(", ")}.
+        </Notice>
       )}
       <OtherOwnersTrash />
       <SelectionBar selection={selection}>

@@ -147,7 +147,9 @@ final class LoadedAutomaton {
   func takeFirstReadings() {
     bound.inputs.restart()
     inputReports.forgetReadings()
-    for reading in bound.inputs.read(at: device.now, for: engine) { takeInitial(reading.value, at: reading.binding.variable) }
+    for reading in bound.inputs.read(at: device.now, for: engine) {
+      takeInitial(reading.value, at: reading.binding.variable)
+    }
   }
 
   /// Gives an input its first value, without an event. Returns `false` if the variable does not accept the value.

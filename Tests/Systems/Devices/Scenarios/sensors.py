@@ -10,7 +10,7 @@ from pathlib import Path
 
 import sensor_models as models
 from fleet import Fleet
-from node import PROJECT, main, same, scenario, until
+from node import PROJECT, free_port, main, same, scenario, until
 
 MANUAL = Path(PROJECT, "docs/reference/sensors.md").read_text()
 
@@ -320,15 +320,18 @@ def no_pulse_or_press_is_lost(node):
     board.shows(total=50, half=10.5)
 
     # The automaton gets every press between two readings, and so does a wire.
-    target = {"version": "0.0.1", "config": {"name": "count"}, "variables": variables}
-    target["automata"] = {"states": {"watch": {}}, "transitions": {"press": press}}
-    node.apply("Automaton", "count", wait="Ready", source=target)
-    node.apply("Wire", "button", wait="Ready", **{"from": {"automaton": "room/button"}, "to": {"automaton": "count/button"}})
-    board.toggle(6, 1)
-    until(lambda: board.fleet.call("GET", "/v1/automata/count/state")["variables"]["presses"] == 1)
-    board.toggle(6, 41)
-    board.shows(presses=21)
-    until(lambda: board.fleet.call("GET", "/v1/automata/count/state")["variables"]["presses"] == 21)
+    port = board.fleet.ports["mqtt"] = free_port()
+    board.fleet.start_broker()
+    mqtt = {"broker": f"mqtt://127.0.0.1:{port}", "topic": "button", "retain": True}
+    node.apply(
+        "Wire", "button", wait="Connected", allowLocal=True, to={"mqtt": mqtt}, **{"from": {"automaton": "room/button"}}
+    )
+    node.spawn(f"mosquitto_sub -p {port} -t button > received")
+    received = Path(node.folder, "received")
+    until(lambda: received.exists() and received.read_text().split() == ["false"])
+    board.toggle(6, 40)
+    board.shows(presses=20)
+    until(lambda: received.read_text().split() == ["false"] + ["true", "false"] * 20)
 
 
 @scenario

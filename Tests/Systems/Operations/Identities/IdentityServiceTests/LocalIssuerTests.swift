@@ -30,7 +30,9 @@ import Testing
     /// Stores a resource, and returns the path of the SPIFFE ID that the worker gets for it, or `nil` for a refusal.
     func path(of resource: Resource, claimedUID: String? = nil) async throws -> String? {
       let stored = try await store.create(resource)
-      _ = try await store.transaction([.place(stored.key, uid: stored.metadata.uid, node: resource.metadata.node, status: [:])])
+      _ = try await store.transaction([
+        .place(stored.key, uid: stored.metadata.uid, node: resource.metadata.node, status: [:])
+      ])
       let claim = IdentityClaim(key: stored.key, uid: claimedUID ?? stored.metadata.uid)
       do {
         return try SPIFFEID(of: try await issuer.certificate(for: claim, key: key).chain[0]).path

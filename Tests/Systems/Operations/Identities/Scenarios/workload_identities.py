@@ -261,7 +261,9 @@ def a_daemon_that_trusts_the_users_of_another_refuses_its_workloads(node):
         other.start(trustDomain="other.example")
         other.sh("aether user add ada; aether pki issue ada --to ada")
         node.start(authorities=[{"file": other.root + "/pki/ca.pem", "roles": ["admin"]}])
-        same(call(node, f"--cert {other.folder}/ada/certificate.pem --key {other.folder}/ada/key.pem", "/v1/users"), 200)
+        same(
+            call(node, f"--cert {other.folder}/ada/certificate.pem --key {other.folder}/ada/key.pem", "/v1/users"), 200
+        )
 
         declare_pod(other, "web", "ada")
         with client_of(other, WEB, "ada") as client:
