@@ -36,7 +36,8 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     #if HAS_APPS
       var limits = AppLimits()
       limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
-      let appsPart = AppsPart(device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
+      let appsPart = AppsPart(
+        device, limits: limits, sockets: sockets, modules: AppFlash.files, allocate: { malloc($0) })
       let apps: (any AppInstaller)? = appsPart
     #else
       let apps: (any AppInstaller)? = nil
@@ -50,7 +51,7 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     device.add(TimeClient(device, sockets: sockets))
     if let apps { device.add(apps) }
     #if HAS_RADIO
-      if let apps { addRadio(to: device, for: apps) }
+      addRadio(to: device, for: appsPart)
     #endif
     if let updates { device.add(updates) }
     if let management { device.add(management) }

@@ -91,7 +91,12 @@ final class LoadedAutomaton {
   var isActive: Bool { engine.execution == .running || engine.execution == .paused }
 
   var portProblems: [[UInt8]] {
-    bound.failing.map { .text("automaton %: the pin or sensor of % does not work", name, $0) }
+    bound.failing.map { variable in
+      let pattern: StaticString =
+        bound.inputs.isOutOfRange(variable)
+        ? "automaton %: the reading of % does not fit its type" : "automaton %: the pin or sensor of % does not work"
+      return .text(pattern, name, variable)
+    }
   }
 
   /// - Parameter neighbours: the other automata on the device.
@@ -142,7 +147,9 @@ final class LoadedAutomaton {
   func takeFirstReadings() {
     bound.inputs.restart()
     inputReports.forgetReadings()
-    for reading in bound.inputs.read(at: device.now, for: engine) { takeInitial(reading.value, at: reading.binding.variable) }
+    for reading in bound.inputs.read(at: device.now, for: engine) {
+      takeInitial(reading.value, at: reading.binding.variable)
+    }
   }
 
   /// Gives an input its first value, without an event. Returns `false` if the variable does not accept the value.
@@ -187,6 +194,7 @@ final class LoadedAutomaton {
   func take(_ value: AutomatonValue, at input: Int) throws(EngineError) {
     try engine.setInput(input, value, at: time)
     inputReports.noteReading(of: input)
+    inputReports.noteChange(NamedValue(engine.automaton.variables[input].name, engine.value(input)))
     guard !device.isHalted else { return }
     tick()
     // A tick may have gone to another transition.

@@ -179,6 +179,20 @@ def a_program_gets_only_the_listed_models_and_the_limit(node):
 
 
 @scenario
+def the_shared_key_pays_for_no_answer_in_the_background(node):
+    """The provider would not report its tokens."""
+    vendors = Vendors()
+    node.start(rate=FAST, agents={"spares": 0, "model": vendors.model("responses", secret="key")})
+    node.sh("aether secret create key value=sk-of-the-operator")
+    ada = User(node, "ada")
+    ada.create("a")
+    url, body = request(vendors, "responses", "responses-model")
+    allowed, refused = spend(node, ada, "a", [url, body], [url, body | {"background": True}])
+    same((allowed["status"], refused["status"], len(vendors.bills)), (200, 403, 1))
+    assert "cannot be used with background" in refused["text"], refused
+
+
+@scenario
 def any_rule_with_a_key_is_counted(node):
     vendors = Vendors(lambda _, body: Plan("word " * 400, failure=body.get("failure")))
     node.start(rate=FAST, agents={"spares": 0, "allowedModels": ["cheap"]})
@@ -244,8 +258,13 @@ def removing_a_user_ends_their_work(node):
     detach = "sh -c 'echo kept > file; setsid sleep 600 >/dev/null 2>&1 </dev/null &'"
     node.sh(f"AETHER_TOKEN={ada.token} aether agent exec third -- {detach}")
     until(lambda: len(pids(node, program="sleep")) == 3)
-    node.sh("aether user delete ada")
+    bob.create("asleep")
+    node.sh(f"AETHER_TOKEN={ada.token} aether agent exec asleep -- true")
+    node.sh(f"AETHER_TOKEN={ada.token} aether agent hibernate asleep")
+    node.sh("aether user team ada elsewhere; aether user delete ada")
     until(lambda: len(pids(node, program="sleep")) == 1)
+    until(lambda: "restartedAt" in node.get("agent asleep --owner shop")["spec"])
+    same(node.get("agent asleep --owner shop")["spec"]["state"], "hibernated")
     same(node.sh(f"AETHER_TOKEN={bob.token} aether agent exec third -- cat file"), "kept")
     until(lambda: bob.status("shared")["phase"] in ("Running", "Idle") and not bob.status("shared").get("busy"))
     same((bob.status("other")["busy"], len(vendors.bills)), (["turn"], 3))

@@ -11,12 +11,16 @@ import sys
 import time
 from pathlib import Path
 
+from bench import eventually
 from board_network import TOKEN, build_gateway, echoes
 from boards import BUILT, LAMP, Boards, Console
 from esp_at import HOST, Module
 from fleet import Fleet
-from node import PATIENCE, PROJECT, Collected, free_port, main, same, scenario, until
-from real_boards import eventually
+from module_boards import MPS2WithModule
+from node import PATIENCE, PROJECT, Collected, free_port, main, same, scenario, scenarios, until
+
+# The imported files have scenarios of their own.
+scenarios.clear()
 
 GUIDE = Path(PROJECT, "docs/guides/wifi.md").read_text()
 FIRMWARE = BUILT + "-automata-apps-wifi"
@@ -28,25 +32,14 @@ CREDENTIALS = f"--set wifi.ssid=Garden --set secret.wifi={shlex.quote(PASSWORD)}
 TOOLS = os.path.dirname(sys.executable)
 
 
-class MPS2:
-    """Takes the file of `aether device image`. `module_line` is the other end of its UART for a module."""
+class MPS2(MPS2WithModule):
+    """Has its console, and not its link, on the pseudo-terminal."""
 
-    name = "mps2-an386"
+    uarts = "-serial pty -serial null"
 
-    def __init__(self, node, file, _link):
-        os.truncate(file, 16 << 20)
-        self.connection, theirs = socket.socketpair()
-        # A small buffer lets the module notice soon that the board is not reading.
-        self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4096)
-        self.module_line = self.connection.fileno()
-        command = (
-            "qemu-system-arm -display none -monitor none -machine mps2-an386,memory-backend=flash -nic none "
-            f"-object memory-backend-file,id=flash,size=16M,share=on,mem-path={file} -global armv7m.init-nsvtor=0x21000000 "
-            f"-serial pty -serial null -chardev socket,id=module,fd={theirs.fileno()} -serial chardev:module"
-        )
-        process = node.spawn(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[theirs.fileno()])
-        theirs.close()
-        self.console = Console(re.search(r"/dev/pts/\d+", Collected(process.stdout).until(lambda line: "/dev/pts/" in line))[0])
+    def __init__(self, node, file, link):
+        super().__init__(node, file, link)
+        self.console = Console(link)
 
 
 class Shed:
@@ -66,7 +59,9 @@ class Shed:
         self.module = Module(self.board.module_line, NETWORKS, **options)
 
     def start(self, settings=CREDENTIALS, **options):
-        self.node.sh(f"aether device image {self.kind.name} drive --firmware {self.firmware} --name {NAME} --address {self.server} {settings}")
+        self.node.sh(
+            f"aether device image {self.kind.name} drive --firmware {self.firmware} --name {NAME} --address {self.server} {settings}"
+        )
         self.plug_in(**options)
 
     def status(self):
@@ -105,7 +100,9 @@ def follow_the_guide(node, kind, firmware):
         """The code is compiled already, so this is only the last step of `make firmware`."""
         version = re.fullmatch(rf'make firmware BOARD={kind.name} FEATURES="automata wifi" VERSION=(\S+)', command)[1]
         built = firmware if kind is MPS2 else f"{firmware}/{kind.name}"
-        node.sh(f"aether firmware assemble --firmware {built} -o .build/board-automata-wifi/{kind.name} --release {version}")
+        node.sh(
+            f"aether firmware assemble --firmware {built} -o .build/board-automata-wifi/{kind.name} --release {version}"
+        )
 
     make(build)
     node.environment["WIFI_PASSWORD"] = PASSWORD
@@ -203,7 +200,9 @@ def the_clock_is_set_without_the_daemon(node):
         shed.plug_in()
         request, board = server.recvfrom(100)
         seconds_since_1900 = 1_800_000_000 + 2_208_988_800
-        server.sendto(b"\x24\x02" + bytes(22) + request[40:] + bytes(8) + struct.pack(">II", seconds_since_1900, 0), board)
+        server.sendto(
+            b"\x24\x02" + bytes(22) + request[40:] + bytes(8) + struct.pack(">II", seconds_since_1900, 0), board
+        )
     until(lambda: "time: 1800000" in shed.board.console.run("sys info"))
     same(shed.module.mistakes, [])
 
@@ -268,7 +267,9 @@ def an_app_uses_sockets_and_a_broker(node):
     shed.online()
     board = (shed.module.loopback, 8080)
     gateway = build_gateway(node, ["10.0.2.*", "*.example"])
-    answers = Collected(node.spawn(f"mosquitto_sub -p {port} -t apps/gateway/done -t apps/gateway/state", stdout=subprocess.PIPE).stdout)
+    answers = Collected(
+        node.spawn(f"mosquitto_sub -p {port} -t apps/gateway/done -t apps/gateway/state", stdout=subprocess.PIPE).stdout
+    )
     node.apply("App", "gateway", device={"name": NAME}, source={"file": gateway}, capabilities=["network", "mqtt"])
     same(answers.queue.get(timeout=PATIENCE), "up\n")
 
@@ -331,7 +332,9 @@ def an_app_is_uploaded_by_http(node):
     shed.online()
 
     def curl(words, token=TOKEN):
-        return json.loads(node.sh(f"curl -sS -H 'Authorization: Bearer {token}' http://{shed.module.loopback}:8080{words}"))
+        return json.loads(
+            node.sh(f"curl -sS -H 'Authorization: Bearer {token}' http://{shed.module.loopback}:8080{words}")
+        )
 
     same(curl("/api/v1/info")["name"], NAME)
     assert "Bearer TOKEN" in curl("/api/v1/info", "wrong")["error"]
