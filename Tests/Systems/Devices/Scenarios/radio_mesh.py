@@ -10,13 +10,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+from bench import eventually
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from fleet import Fleet
 from node import PROJECT, main, same, scenario
-from real_boards import eventually
 
 GUIDE = Path(PROJECT, "docs/guides/radio-mesh.md").read_text()
 BOARDS = ["house", "barn"]
@@ -105,9 +105,12 @@ def the_guide_on_two_picos(node):
         Path(PROJECT, "Examples/devices/mesh-chat.yaml").read_text(),
     )
     shutil.copytree(PROJECT + "/Examples/devices", node.folder + "/Examples/devices")
-    fleet = Fleet(node, apps={"allowUnsigned": True})
+    # In the emulator, a key agreement keeps a board silent for longer than the default timeout.
+    fleet = Fleet(node, devices={"timeout": "1h"}, apps={"allowUnsigned": True})
 
     def await_log(app, text):
+        # Starting the command line again and again would slow the emulator down.
+        eventually(lambda: text in fleet.request("GET", f"/v1/devices/{app}/logs")[1].decode())
         eventually(lambda: text in node.sh(f"aether app logs {app} 2>&1 || true"))
 
     def await_online():
@@ -123,6 +126,7 @@ def the_guide_on_two_picos(node):
     await_log("house", "joined as node 1")
     await_log("barn", "joined as node 2")
 
+    print("      with a direct message and a broadcast", flush=True)
     same(node.sh(direct[0]), "sending")
     await_log("barn", "from 1: open the vents")
     await_log("house", "delivered to 2")
