@@ -108,10 +108,13 @@ def the_guide_on_two_picos(node):
     # In the emulator, a key agreement keeps a board silent for longer than the default timeout.
     fleet = Fleet(node, devices={"timeout": "1h"}, apps={"allowUnsigned": True})
 
-    def await_log(app, text):
+    def await_log(board, text):
         # Starting the command line again and again would slow the emulator down.
-        eventually(lambda: text in fleet.request("GET", f"/v1/devices/{app}/logs")[1].decode())
-        eventually(lambda: text in node.sh(f"aether app logs {app} 2>&1 || true"))
+        eventually(lambda: text in fleet.request("GET", f"/v1/devices/{board}/logs")[1].decode())
+        assert text in node.sh(f"aether device logs {board}")
+
+    def send(command):
+        same(node.sh(command + " --timeout 60"), "sending")
 
     def await_online():
         eventually(lambda: all(fleet.status(name).get("phase") == "Online" for name in BOARDS))
@@ -127,12 +130,12 @@ def the_guide_on_two_picos(node):
     await_log("barn", "joined as node 2")
 
     print("      with a direct message and a broadcast", flush=True)
-    same(node.sh(direct[0]), "sending")
+    send(direct[0])
     await_log("barn", "from 1: open the vents")
     await_log("house", "delivered to 2")
     assert not any(b"vents" in frame for frame in room.frames())
     await_online()
-    same(node.sh(broadcast[0]), "sending")
+    send(broadcast[0])
     await_log("house", "from 2: the vents are open")
 
     print("      with a second implementation", flush=True)
