@@ -6,6 +6,7 @@ network stack. Times are derived from the counts, at the NUCLEO's clock.
 
 import http.client
 import json
+import re
 import sys
 import time
 from pathlib import Path
@@ -16,7 +17,7 @@ from boards import Boards
 from counter import NUCLEO_HERTZ, Counter
 from fleet import Fleet
 from large_app import large_app
-from node import Node, free_port
+from node import Node, free_port, until
 
 TOKEN = "0123456789abcdef"
 
@@ -37,6 +38,9 @@ class Board:
 
     def shell(self, line):
         return self.node.sh(f"aether device shell board-1 -- {line}")
+
+    def heap_bytes(self):
+        return int(re.search(r"heap: (\d+)", self.shell("board info"))[1])
 
     def settled_count(self):
         """Returns the count of instructions once the board has become idle."""
@@ -84,9 +88,29 @@ def times(board):
         board.shell(f"app uninstall {name}")
 
 
+def overhead(board, kibibytes):
+    name = f"app-{kibibytes}"
+    module, checksum = large_app(kibibytes << 10)
+    before = board.heap_bytes()
+    board.upload(name, module)
+    board.shell(f"app start {name}")
+    until(lambda: board.has_run(name, checksum))
+    description = board.shell(f"app info {name}")
+    memory = int(re.search(r"memory: (\d+)", description)[1])
+    code = int(re.search(r"cached code: (\d+)", description)[1])
+    taken = board.heap_bytes() - before - memory - code
+    board.shell(f"app uninstall {name}")
+    return row(f"RAM of an app of {kibibytes} KiB, besides its memory and its cached code", "bytes", taken, "< 24000")
+
+
 def measure(node):
     board = Board(node)
     yield from times(board)
+    # The heap grows with the first few dozen shell commands, which must not count as an app's RAM.
+    for _ in range(64):
+        board.heap_bytes()
+    for kibibytes in [50, 100, 200]:
+        yield overhead(board, kibibytes)
     board.boards.stop()
 
 

@@ -50,7 +50,6 @@ def assemble(functions, data, pages):
           (local.set $sum (call_indirect (param i32) (result i32) (i32.add (local.get $sum) (local.get $index)) (local.get $index)))
           (br_if $next (i32.lt_u (local.tee $index (i32.add (local.get $index) (i32.const 1))) (i32.const {len(functions)}))))
         (local.get $sum))
-      (func (export "wait") (result i32) (loop $ever (drop (call $delay (i32.const 5000000))) (br $ever)) (i32.const 0))
       (func (export "main") (result i32)
         (loop $ever
           (i32.store (i32.const 64) (call $checksum))
@@ -79,8 +78,3 @@ def large_app(size, seed=1, pages=1):
     compiled = wasmtime.Module(store.engine, module)
     imports = [wasmtime.Func(store, each.type, lambda *_: 0) for each in compiled.imports]
     return module, wasmtime.Instance(store, compiled, imports).exports(store)["checksum"](store)
-
-
-def waiting(module):
-    """Returns the same module with an entry point that only waits, so that none of its other code is translated."""
-    return module.replace(b"\x04main", b"\x04work").replace(b"\x04wait", b"\x04main")

@@ -6,19 +6,15 @@ from pathlib import Path
 from bench import Bench, eventually
 from boards import BUILT
 from emulators import NRF52840DK, NucleoForApps, Pico
-from large_app import large_app, waiting
+from large_app import large_app
 from node import main, same, scenario
-
-
-def place(node, name, module):
-    Path(node.folder, name + ".wasm").write_bytes(module)
-    node.apply("App", name, wait=None, device={"name": "heater-1"}, source={"file": name + ".wasm"})
 
 
 def place_large_app(node, name, kibibytes, seed=1, pages=1):
     """Returns the line that the app will log."""
     module, checksum = large_app(kibibytes << 10, seed, pages)
-    place(node, name, module)
+    Path(node.folder, name + ".wasm").write_bytes(module)
+    node.apply("App", name, wait=None, device={"name": "heater-1"}, source={"file": name + ".wasm"})
     return f"checksum {checksum}"
 
 
@@ -74,29 +70,6 @@ def four_large_apps_on_a_nucleo(node):
     code, output, _ = bench.update(bench.sign(f"{BUILT}/nucleo-h753zi-apps/application.bin", "9.0.0"))
     same(code, 0)
     same(bench.shell("app list").count("Running"), 4)
-
-
-def used_heap(bench):
-    return int(re.search(r"heap: (\d+)", bench.shell("board info"))[1])
-
-
-@scenario
-def an_app_needs_under_24_kib_besides_its_memory(node):
-    bench = Bench(node, NucleoForApps)
-    bench.start()
-    # The board keeps its latest replies and log lines, which must not count as the app's.
-    for _ in range(64):
-        used_heap(bench)
-    for kibibytes in [50, 100, 200]:
-        name = f"waiting-{kibibytes}"
-        place(node, name, waiting(large_app(kibibytes << 10)[0]))
-        eventually(lambda: "Running" in bench.shell("app list"))
-        with_app = used_heap(bench)
-        node.sh(f"aether delete app {name}")
-        eventually(lambda name=name: name not in bench.shell("app list"))
-        overhead = with_app - used_heap(bench) - (64 << 10)
-        print(f"      {kibibytes} KiB: {overhead} bytes", flush=True)
-        assert 0 < overhead < 24 << 10, overhead
 
 
 if __name__ == "__main__":
