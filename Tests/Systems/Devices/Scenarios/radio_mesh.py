@@ -10,13 +10,13 @@ import subprocess
 import sys
 from pathlib import Path
 
+from bench import eventually
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from fleet import Fleet
 from node import PROJECT, main, same, scenario
-from real_boards import eventually
 
 GUIDE = Path(PROJECT, "docs/guides/radio-mesh.md").read_text()
 BOARDS = ["house", "barn"]
@@ -105,10 +105,16 @@ def the_guide_on_two_picos(node):
         Path(PROJECT, "Examples/devices/mesh-chat.yaml").read_text(),
     )
     shutil.copytree(PROJECT + "/Examples/devices", node.folder + "/Examples/devices")
-    fleet = Fleet(node, apps={"allowUnsigned": True})
+    # In the emulator, a key agreement keeps a board silent for longer than the default timeout.
+    fleet = Fleet(node, devices={"timeout": "1h"}, apps={"allowUnsigned": True})
 
-    def await_log(app, text):
-        eventually(lambda: text in node.sh(f"aether app logs {app} 2>&1 || true"))
+    def await_log(board, text):
+        # Starting the command line again and again would slow the emulator down.
+        eventually(lambda: text in fleet.request("GET", f"/v1/devices/{board}/logs")[1].decode())
+        assert text in node.sh(f"aether device logs {board}")
+
+    def send(command):
+        same(node.sh(command + " --timeout 60"), "sending")
 
     def await_online():
         eventually(lambda: all(fleet.status(name).get("phase") == "Online" for name in BOARDS))
@@ -123,12 +129,13 @@ def the_guide_on_two_picos(node):
     await_log("house", "joined as node 1")
     await_log("barn", "joined as node 2")
 
-    same(node.sh(direct[0]), "sending")
+    print("      with a direct message and a broadcast", flush=True)
+    send(direct[0])
     await_log("barn", "from 1: open the vents")
     await_log("house", "delivered to 2")
     assert not any(b"vents" in frame for frame in room.frames())
     await_online()
-    same(node.sh(broadcast[0]), "sending")
+    send(broadcast[0])
     await_log("house", "from 2: the vents are open")
 
     print("      with a second implementation", flush=True)
