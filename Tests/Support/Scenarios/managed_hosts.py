@@ -73,7 +73,10 @@ class ManagedHosts(Hosts):
 
 
 class Writers(contextlib.AbstractContextManager):
-    """Creates configs through each of some hosts, and remembers those that were acknowledged."""
+    """Creates configs through each of some hosts, and remembers those that were acknowledged.
+
+    A host gets no more writes once its daemon has ended.
+    """
 
     WRITES_MAX = 20_000
 
@@ -87,7 +90,7 @@ class Writers(contextlib.AbstractContextManager):
     def write(self, member, prefix):
         deadline = time.monotonic() + 10 * PATIENCE
         for number in range(self.WRITES_MAX):
-            if self.is_done.wait(0.02) or time.monotonic() > deadline:
+            if self.is_done.wait(0.02) or time.monotonic() > deadline or member.daemon.poll() is not None:
                 return
             name = f"{prefix}-{member.name}-{number}"
             config = {"kind": "Config", "metadata": {"name": name}, "spec": {"data": {"text": name}}}
