@@ -101,9 +101,15 @@ enum AvailabilityCommands {
   private static func waitForEtcd(
     _ client: APIClient, _ deadline: ContinuousClock.Instant, until isDone: ([V1.EtcdMember]) -> Bool
   ) async throws {
+    var hasRestarted = false
     try await Waiting.poll(deadline) {
-      guard let place = try? V1.ClusterPlace(await client.call("GET", "/v1/cluster")), let etcd = place.etcd else {
-        return (false, "the daemon has not started with etcd; see its log")
+      guard let place = try? V1.ClusterPlace(await client.call("GET", "/v1/cluster")) else {
+        hasRestarted = true
+        return (false, "the daemon has not responded since its restart; see its log")
+      }
+      guard let etcd = place.etcd else {
+        guard hasRestarted else { return (false, "the daemon has not started with etcd; see its log") }
+        throw APIError(.failedPrecondition, "the daemon could not start etcd, and continues without it; see its log")
       }
       return (place.connected == true && etcd.quorum && isDone(etcd.members), "etcd is not ready; see the daemon's log")
     }

@@ -47,9 +47,9 @@ def a_member_is_supervised_and_admits_only_control_planes(_):
 
         worker = hosts.add_worker("w1")
         worker.refuses("aether node init", "this host is a worker")
-        host.sh(f"{hosts.etcdctl('c1')} get /aether/store/head")
+        host.sh(f"{hosts.etcdctl('c1')} get --keys-only /aether/store/head")
         identity = worker_identity(worker)
-        assert not host.succeeds(f"{hosts.etcdctl('c1', identity)} --command-timeout 2s get /aether/store/head")
+        assert not host.succeeds(f"{hosts.etcdctl('c1', identity)} --command-timeout 2s get --keys-only /aether/store/head")
         ask_peer = (
             f"curl -fsS --http1.1 --cacert {host.root}/etcd/trusted.pem https://{hosts.addresses['c1']}:7445/members"
         )
@@ -70,6 +70,39 @@ def a_member_is_supervised_and_admits_only_control_planes(_):
         until(lambda: host.succeeds(f"{hosts.enter('c1')} aetherd migrate --root {host.root} --to rocksdb"))
         host.start()
         same((hosts.etcd_pid("c1"), config_names(host)), (None, ["after", "before"]))
+
+
+@scenario
+def a_failed_init_is_undone_and_a_new_program_is_started(_):
+    with ManagedHosts() as hosts:
+        host = hosts.standalone("c1")
+        add_config(host, "before")
+        installed = shutil.which("etcd")
+        copy = shutil.copy(installed, host.folder + "/etcd")
+        broken = write(host.folder + "/broken", f'#!/bin/sh\nexec {copy} "$@" --election-timeout=1\n')
+        os.chmod(broken, 0o755)
+
+        def restart_with(program):
+            host.kill()
+            host.start(f"{host.prefix} unshare --mount sh -c 'mount --bind {program} {installed}; exec \"$@\"' -")
+
+        restart_with(broken)
+        host.refuses("aether node init", "continues without it")
+        same((hosts.etcd_pid("c1"), config_names(host)), (None, ["before"]))
+
+        restart_with(copy)
+        host.sh("aether node init")
+        pid = hosts.etcd_pid("c1")
+        restart_with(installed)
+        until(lambda: hosts.etcd_pid("c1") not in [None, pid])
+        add_config(host, "after")
+        same(config_names(host), ["after", "before"])
+
+        hosts.readdress("c1", 101)
+        host.sh(f"aether node init --address {hosts.addresses['c1']}")
+        assert f"c1 at {hosts.addresses['c1']}:7445" in host.sh("aether node status")
+        hosts.standalone("c2").sh("aether node join -", host.sh("aether node token --control-plane"))
+        same(hosts.voters("c2"), ["c1", "c2"])
 
 
 @scenario
@@ -174,9 +207,9 @@ def keys_are_rotated(_):
         authority = read(first.root + "/cluster/authority/ca.pem")
         same(json.loads(read(worker.root + "/cluster/node.json"))["worker"]["authority"].strip(), authority)
         for name in planes:
-            first.sh(f"{hosts.etcdctl(name)} get /aether/store/head")
+            first.sh(f"{hosts.etcdctl(name)} get --keys-only /aether/store/head")
             assert not first.succeeds(
-                f"{hosts.etcdctl(name, old_identity)} --command-timeout 2s get /aether/store/head"
+                f"{hosts.etcdctl(name, old_identity)} --command-timeout 2s get --keys-only /aether/store/head"
             )
         spare = hosts.standalone("c4")
         spare.refuses("aether node join -", "not the cluster that the token is for", old_token)
