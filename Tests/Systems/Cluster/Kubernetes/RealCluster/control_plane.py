@@ -43,6 +43,8 @@ class ControlPlane(Cluster):
         if self.minor >= 30:
             # The server then passes a WebSocket on to the kubelet, instead of translating it to SPDY.
             server["feature-gates"] = "TranslateStreamCloseWebsocketRequests=false"
+        # The cluster's data need not outlive a crash, and its programs may use memory to save time.
+        self.node.environment |= {"ETCD_UNSAFE_NO_FSYNC": "true", "GOGC": "300"}
         # At their default rates, the controllers would need several minutes to bind the claims.
         rates = {"kube-api-qps": 500, "kube-api-burst": 1000}
         self.start_control_plane(server=server, scheduler=rates, manager=rates)

@@ -184,11 +184,17 @@ class Kubelets:
 
     async def renew_leases(self):
         path = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+
+        def lease(name):
+            # The node controller ignores all renewals of a Lease that it has once seen without a time.
+            spec = {"holderIdentity": name, "renewTime": now("%Y-%m-%dT%H:%M:%S.%fZ")}
+            return {"metadata": {"name": name}, "spec": spec}
+
         for name in NODES:
-            await self.server.call("POST", path, {"metadata": {"name": name}, "spec": {"holderIdentity": name}})
+            await self.server.call("POST", path, lease(name))
         while True:
             for name in NODES:
-                await self.server.call("PATCH", f"{path}/{name}", {"spec": {"renewTime": now("%Y-%m-%dT%H:%M:%S.%fZ")}})
+                await self.server.call("PATCH", f"{path}/{name}", lease(name))
             await asyncio.sleep(LEASE_RENEWAL_SECONDS)
 
     def is_new(self, item):
