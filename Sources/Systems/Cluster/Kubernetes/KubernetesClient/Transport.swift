@@ -25,6 +25,9 @@ struct Transport: Sendable {
   static let answerBytesMax = 256 << 20
   private static let attemptsMax = 6
   private static let retrySecondsMax = 30
+  /// libcurl counts connections that are in use against this limit, including those of the watches. Above it, each
+  /// request would pay for a TLS handshake.
+  private static let connectionsKeptMax = 128
 
   /// For a request that is not a stream. The server gives up after 60 s.
   var timeout = Duration.seconds(65)
@@ -42,7 +45,7 @@ struct Transport: Sendable {
       configuration, loops, Allowance(perSecond: writesPerSecond, burst: burst)
     )
     credentials = CredentialCache(configuration)
-    do { http = try HTTPClient(idleConnectionsMax: 16) } catch { throw KubernetesError(error) }
+    do { http = try HTTPClient(idleConnectionsMax: Self.connectionsKeptMax) } catch { throw KubernetesError(error) }
   }
 
   func close() { http.close() }
