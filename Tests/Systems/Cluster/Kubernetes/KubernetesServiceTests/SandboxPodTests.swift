@@ -32,6 +32,23 @@ import Testing
     #expect(cache.ids.isEmpty)
   }
 
+  @Test func aLateEventDoesNotStartARunningPodAgain() {
+    let starting = SandboxPod(["metadata": ["uid": "1"]])
+    let container: JSON = ["state": ["running": ["startedAt": "2026-01-01T00:00:00Z"]]]
+    let running = SandboxPod(["metadata": ["uid": "1"], "status": ["containerStatuses": [container]]])
+    let cache = SandboxPodCache()
+    let change = cache.subscribe(to: "a")
+    cache.observe(starting, of: "a")
+    cache.store(running, of: "a", readSince: change)
+    #expect(cache["a"]?.isRunning == true)
+    cache.observe(starting, of: "a")
+    #expect(cache["a"]?.isRunning == true)
+
+    let successor = SandboxPod(["metadata": ["uid": "2"]])
+    cache.observe(successor, of: "a")
+    #expect(cache["a"]?.isRunning == false)
+  }
+
   @Test func aPodOnALostNodeIsNotAbandonedBeforeMoveAfter() throws {
     let deadline = try #require(Timestamp("2026-01-01T00:00:00Z"))
     let metadata: JSON = [

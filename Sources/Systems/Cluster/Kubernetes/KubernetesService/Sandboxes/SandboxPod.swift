@@ -26,6 +26,12 @@ struct SandboxPod {
   var hasEnded: Bool { json.isFinished || main?["terminated"] != nil }
   var isRunning: Bool { !json.isDisrupted && !hasEnded && main?["running"] != nil }
 
+  /// Whether this is the same pod as another, but from before that one began to run. Its container is never restarted.
+  func precedes(_ other: SandboxPod?) -> Bool {
+    guard let other, other.isRunning, other.json.objectUID == json.objectUID else { return false }
+    return !isRunning && !hasEnded && !json.isDisrupted
+  }
+
   var state: Sandbox.State {
     if let disruption = json.disruption { return .stopped(loss: "Kubernetes: " + disruption) }
     guard hasEnded else { return .up(main: isRunning ? .running(pid: 0, startedAt: 0) : .starting) }

@@ -25,7 +25,9 @@ final class SandboxPodCache: Sendable {
   /// Takes an event of the watch, in which `nil` stands for a deletion.
   func observe(_ pod: SandboxPod?, of id: String) {
     let subscribers = state.withLock { state -> [Latch] in
-      state.pods[id] = pod
+      // A read may have overtaken the watch. A pod that seems to start again would count as a crash.
+      let isLate = pod?.precedes(state.pods[id]) == true
+      if !isLate { state.pods[id] = pod }
       return state.subscribers.removeValue(forKey: id) ?? []
     }
     for change in subscribers { change.open() }
@@ -52,7 +54,8 @@ final class SandboxPodCache: Sendable {
   func store(_ pod: SandboxPod?, of id: String, readSince change: Latch) {
     state.withLock { state in
       let isUnchanged = (state.subscribers[id] ?? []).contains { $0 === change }
-      if isUnchanged { state.pods[id] = pod }
+      let isEventOlder = state.pods[id]?.precedes(pod) == true
+      if isUnchanged || isEventOlder { state.pods[id] = pod }
     }
   }
 }
