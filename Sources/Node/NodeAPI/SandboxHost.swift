@@ -111,6 +111,8 @@ public protocol RemoteSandboxHost: SandboxRunner {
   func lackOfMachines() async throws -> String?
   /// Makes what is missing of it, and returns when the runtime has been started.
   func start(_ id: String, _ plan: Sandbox.Plan) async throws
+  /// Waits until the host has time for another operation on a sandbox. Operations that have begun come first.
+  func waitForTurn(_ id: String) async
   /// What a start is waiting for.
   func progress(of id: String) -> String?
 }

@@ -277,11 +277,16 @@ package actor Agent {
       tracker.apply(.dependenciesChanged(dependencies))
       tracker.publish()
     }
+    if lifecycle.step != nil { await waitForTurn() }
     guard !isLeaving, let step = lifecycle.step else { return }
     let desired = desired
     // A failure is recorded as a fault in the observed state.
     try? await perform(step, for: desired) { try await $0.carryOut(step, for: desired) }
   }
+
+  /// Waits until the host of the agent's pod, if it has one, has time for a step. This must come before the step, whose
+  /// time limit would otherwise kill a healthy pod when thousands of agents are waiting.
+  private func waitForTurn() async { await location.remoteHost?.waitForTurn(SandboxLocation.remoteID(uid)) }
 
   /// Refreshes the observed state after the sandbox has changed by itself, for example by exiting.
   func sandboxChanged() async { await steps.sandboxChanged() }
@@ -578,6 +583,7 @@ package actor Agent {
   /// Deletes the agent's sandboxes and files, and makes the fleet forget it.
   func erase() async throws {
     steps.cancel()
+    await waitForTurn()
     try await perform(.erase) { agent in
       await agent.connection.close(.deleted)
       let eraser = AgentEraser(context: agent.context, recordFile: agent.recordFile, location: agent.location)

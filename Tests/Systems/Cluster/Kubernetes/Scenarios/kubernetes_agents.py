@@ -17,7 +17,7 @@ SANDBOXES = "aether/part=sandboxes"
 
 
 @contextlib.contextmanager
-def backend(node, **agents):
+def backend(node, quotas=(), **agents):
     node.sh(f"""mkdir -p box/bin box/www; cp /bin/busybox box/bin; chroot box /bin/busybox --install -s /bin
         echo hello >box/www/index.html; cp -a box aether; mkdir -p aether/usr/lib/aether
         strip -o aether/usr/lib/aether/aether-agent {PROGRAMS}/aether-agent""")
@@ -27,6 +27,7 @@ def backend(node, **agents):
         node.start(
             rate=FAST,
             agents=agents,
+            quotas=dict(quotas),
             cluster={"name": "c1", "listen": f"127.0.0.1:{free_port()}"},
             kubernetes={"kubeconfig": cluster.kubeconfig, "image": IMAGE},
         )
@@ -173,6 +174,29 @@ def waiting_and_idle_agents_make_no_requests(node):
         cluster.patch("nodes", "k1", {"spec": {"unschedulable": False}})
         ask(node, "a", "ping")
         assert reads_no_pod(), "the daemon polls the pod of an idle agent"
+
+
+@scenario
+def starts_take_turns_on_a_slow_server(node):
+    """If all began at once, thousands would run out of time together. A pod that waits for a node holds up no other."""
+    count = 48
+    spec = {"isolation": "cell", "cpu": "100m", "memory": "128Mi", "disk": "256Mi"}
+    names = [{"name": f"a{number}", "placement": {"node": "kubernetes"}} for number in range(count)]
+    agents = [json.dumps({"kind": "Agent", "metadata": metadata, "spec": spec}) for metadata in names]
+    with backend(node, quotas={"agents": count}) as cluster:
+        if not cluster.is_strict:
+            raise Skipped("only the API server of the tests can be slowed down")
+        for name in ["k1", "k2"]:
+            cluster.patch("nodes", name, {"spec": {"unschedulable": True}})
+        cluster.delay_seconds = 0.2
+        cluster.holds_pod_reads = True
+        node.sh("aether apply -f -", "\n---\n".join(agents))
+        until(lambda: all("aether/node" in agent["metadata"].get("labels", {}) for agent in node.get("agents")["items"]))
+        cluster.holds_pod_reads = False
+        until(lambda: cluster.writes["create", "pods"] == count)
+        # Each start reads the network policy before it creates its pod.
+        begun = cluster.history[: cluster.history.index(("create", "pods"))].count(("get", "networkpolicies"))
+        assert begun <= count // 2, f"{begun} starts had begun before the first pod was created"
 
 
 @scenario

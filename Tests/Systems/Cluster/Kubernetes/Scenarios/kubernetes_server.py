@@ -348,6 +348,10 @@ class StrictCluster(Client):
         # These count and hit only the user of the kubeconfig.
         self.writes, self.refused, self.throttled, self.is_down, self.streams = collections.Counter(), [], 0, False, {}
         self.reads = collections.Counter()
+        self.history = []
+        # Reads of single pods are not answered while this is set.
+        self.holds_pod_reads = False
+        self.delay_seconds = 0
         authority = base64.b64encode(read(folder + "/ca.pem").encode()).decode()
         configuration = {
             "apiVersion": "v1",
@@ -480,6 +484,11 @@ class StrictCluster(Client):
                 self.writes[verb, plural] += 1
             elif verb == "get":
                 self.reads[plural] += 1
+            self.history.append((verb, plural))
+            while self.holds_pod_reads and (verb, plural) == ("get", "pods"):
+                await asyncio.sleep(0.05)
+            if self.delay_seconds:
+                await asyncio.sleep(self.delay_seconds)
         if verb in ("list", "watch"):
             return await (self.page if verb == "list" else self.watch)(request, plural)
         if verb == "get":

@@ -16,7 +16,7 @@ import Store
 /// Sandboxes as pods. What lasts is a claim, so hibernating is stopping, and waking is a cold start.
 ///
 /// The lifecycle of an agent does one thing at a time and repeats what fails, so these calls need no queue or ledger. One
-/// watch follows all pods, and a pod is read only after it has changed, so neither an idle nor a waiting agent makes requests.
+/// watch follows all pods, so neither an idle nor a waiting agent makes requests.
 final class PodSandboxes: RemoteSandboxHost {
   static let kind = V1.Agent.kind
   /// Less than the lifecycle's bounds, at which it would kill a pod that is only slow to start.
@@ -24,14 +24,17 @@ final class PodSandboxes: RemoteSandboxHost {
   private static let stopTime = Duration.seconds(80)
   /// How often a wait looks at the clock, and reads its pod if the watch is broken.
   private static let recheckInterval = Duration.seconds(5)
-  /// Each read in progress takes a connection, and a flood of them would delay the renewal of the Lease.
-  private static let readsAtOnceMax = 16
+  /// Each request in progress takes a connection, and a flood of them would delay the renewal of the Lease.
+  private static let requestsAtOnceMax = 16
+  /// How many operations that have not begun may have a place in the queue of requests.
+  private static let newcomersMax = 4
 
   private let backend: Backend
   private let store: ResourceStore
   private let secrets: (any SecretSource)?
   private let pods = SandboxPodCache()
-  private let reads = AsyncSemaphore(PodSandboxes.readsAtOnceMax)
+  private let requests = AsyncSemaphore(PodSandboxes.requestsAtOnceMax)
+  private let newcomers = AsyncSemaphore(PodSandboxes.newcomersMax)
   private let news = AsyncStream.makeStream(of: String.self)
 
   init(_ backend: Backend, _ context: ServiceContext) {
@@ -48,7 +51,10 @@ final class PodSandboxes: RemoteSandboxHost {
     defer { pods.isWatched = false }
     await informer.run { event in
       switch event {
-      case .changed(let json): note(SandboxPod(json), of: SandboxPod(json).id)
+      case .changed(let json):
+        // The events of a list come before `synced`. Each would otherwise make its agent read the pod again.
+        pods.isWatched = true
+        note(SandboxPod(json), of: SandboxPod(json).id)
       case .deleted(let json): note(nil, of: SandboxPod(json).id)
       case .synced:
         pods.isWatched = true
@@ -77,11 +83,26 @@ final class PodSandboxes: RemoteSandboxHost {
     }
   }
 
-  /// Reads an object, after the reads of other sandboxes that were asked for earlier.
+  /// Sends one read through the queue of requests. Only a few newcomers do so at a time, so operations begin no faster
+  /// than the API server answers, and one that only waits for its pod holds up no other.
+  func waitForTurn(_ id: String) async {
+    // The operation itself meets these failures again, and reports them.
+    guard let client = try? await backend.held().client else { return }
+    await newcomers.enter()
+    defer { newcomers.leave() }
+    _ = try? await pod(id, client)
+  }
+
+  /// Makes a request after those that other sandboxes have asked for earlier.
+  @discardableResult
+  private func queued<Answer>(_ request: () async throws -> Answer) async rethrows -> Answer {
+    await requests.enter()
+    defer { requests.leave() }
+    return try await request()
+  }
+
   private func read(_ type: ResourceType, _ name: String, _ client: KubernetesClient) async throws -> JSON? {
-    await reads.enter()
-    defer { reads.leave() }
-    return try await client.get(type, name)
+    try await queued { try await client.get(type, name) }
   }
 
   /// From the API server, since the watch may not yet show what has just been written.
@@ -147,10 +168,10 @@ final class PodSandboxes: RemoteSandboxHost {
       throw APIError.unavailable("the network policy that confines its pod does not exist yet")
     }
     if try await read(.persistentVolumeClaim, SandboxManifest.name(id), client) == nil {
-      try await client.create(.persistentVolumeClaim, manifest.claim)
+      try await queued { try await client.create(.persistentVolumeClaim, manifest.claim) }
     }
-    if let secret { try await client.apply(.secret, secret) }
-    try await client.create(.pod, pod)
+    if let secret { try await queued { try await client.apply(.secret, secret) } }
+    try await queued { try await client.create(.pod, pod) }
   }
 
   private func pullSecret(_ plan: Sandbox.Plan, _ tenancy: Tenancy) async throws -> JSON? {
@@ -187,7 +208,10 @@ final class PodSandboxes: RemoteSandboxHost {
       guard let pod else { return true }
       let isAbandoned = pod.isAbandoned(at: .now(), isErasing: isErasing)
       if isAbandoned || pod.json.deletionDeadline == nil {
-        try await client.delete(.pod, pod.json.objectName, uid: pod.json.objectUID, graceSeconds: isAbandoned ? 0 : nil)
+        let graceSeconds: Int? = isAbandoned ? 0 : nil
+        try await queued {
+          try await client.delete(.pod, pod.json.objectName, uid: pod.json.objectUID, graceSeconds: graceSeconds)
+        }
       }
       return false
     }
@@ -208,7 +232,7 @@ final class PodSandboxes: RemoteSandboxHost {
     let client = try await backend.held().client
     try await delete(id, client, isErasing: true)
     for type in [ResourceType.secret, .persistentVolumeClaim] {
-      try await client.delete(type, SandboxManifest.name(id))
+      try await queued { try await client.delete(type, SandboxManifest.name(id)) }
     }
   }
 
