@@ -1,7 +1,6 @@
 """From 200 to 2,000 agents on a real API server with simulated kubelets: what the daemon needs grows at most linearly.
 
-Each user has ten agents and one open session, and eight users act at a time.
-AETHER_TEST_USERS changes the 200 users of the larger run, and AETHER_TEST_HEARTBEAT the interval of heartbeats.
+Each user has ten agents and one open session. AETHER_TEST_USERS changes the 200 users of the larger run.
 """
 
 import collections
@@ -17,13 +16,12 @@ from concurrent.futures import ThreadPoolExecutor
 from chats import User, events, prompt, said
 from kubernetes_agents import backend
 from kubernetes_real import KUBELET
-from node import PATIENCE, SEARCH_PATH, Node, main, read, same, scenario, scenarios, until
+from node import SEARCH_PATH, Node, main, read, same, scenario, scenarios, until
 
 # Those of the imported file run with their file.
 scenarios.clear()
 
 USERS = int(os.environ.get("AETHER_TEST_USERS", "200"))
-SETTINGS = {"sessionTimeout": "1h", "heartbeat": os.environ.get("AETHER_TEST_HEARTBEAT", "30s")}
 AGENTS = [f"a{number}" for number in range(10)]
 TALKER = AGENTS[0]
 SLEEPER = AGENTS[-1]
@@ -31,7 +29,7 @@ AGENT = {"isolation": "cell", "cpu": "100m", "memory": "128Mi", "disk": "256Mi",
 FACTOR = 10
 # Single runs vary. Quadratic growth would exceed the limit by a factor of ten, not of one and a half.
 TOLERANCE = 1.5
-# This is longer than two heartbeats of every agent, at their default interval.
+# This is longer than two heartbeats of every agent.
 IDLE_SECONDS = 65
 
 
@@ -135,15 +133,10 @@ def for_each(function, items):
         return list(pool.map(function, items))
 
 
-def start_agents(user):
+def declare_agents(user):
     for name in AGENTS:
         manifest = {"kind": "Agent", "metadata": {"name": name, "placement": {"node": "kubernetes"}}, "spec": AGENT}
         user.call("PUT", "/v1/resources/agents/" + name, manifest, 201)
-    user.node.sh(f"aether wait agent {' '.join(AGENTS)} --owner {user.name} --timeout {PATIENCE}s")
-
-
-def delete_agents(user):
-    user.node.sh(f"aether delete agents --all --owner {user.name} --timeout {PATIENCE}s")
 
 
 def wait_until_settled(users, simulator):
@@ -189,12 +182,13 @@ def pod_uids(cluster):
 def measure(node, user_count):
     """Returns the cost of each phase in the life of that many users' agents."""
     print(f"{user_count * len(AGENTS)} agents of {user_count} users", flush=True)
-    with backend(node, **SETTINGS) as cluster, simulated_kubelets(node, cluster) as simulator:
+    with backend(node, sessionTimeout="1h") as cluster, simulated_kubelets(node, cluster) as simulator:
         users = for_each(lambda number: User(node, f"user{number}"), range(user_count))
         names = [user.name for user in users]
         meter = Meter(node, cluster)
         with meter.phase("start"):
-            for_each(start_agents, users)
+            for_each(declare_agents, users)
+            wait_until_settled(users, simulator)
         same(len(pod_uids(cluster)), user_count * len(AGENTS))
 
         with contextlib.ExitStack() as sessions:
@@ -202,6 +196,7 @@ def measure(node, user_count):
                 sockets = [sessions.enter_context(socket) for socket in for_each(open_session, users)]
                 ask_all(sockets, [f"write notes.txt {name}" for name in names])
                 for_each(lambda user: user.control(SLEEPER, "hibernate"), users)
+            wait_until_settled(users, simulator)
             running = pod_uids(cluster)
             same(len(running), user_count * (len(AGENTS) - 1))
             wait_for_quiet(meter)
@@ -218,7 +213,7 @@ def measure(node, user_count):
         same(pod_uids(cluster), running)
 
         with meter.phase("delete"):
-            for_each(delete_agents, users)
+            for_each(lambda user: node.sh(f"aether delete agents --all --no-wait --owner {user.name}"), users)
             until(lambda: not cluster.must("GET", cluster.path("persistentvolumeclaims") + "?limit=1")["items"])
         same(pod_uids(cluster), set())
         node.kill()
