@@ -115,6 +115,8 @@ def simulated_kubelets(node, cluster):
         f"env PYTHONPATH={SEARCH_PATH} unshare --pid --fork --kill-child --mount-proc "
         f"{program} {KUBELET} {cluster.namespace} {node.folder}/aether 2>kubelets.log",
         stdout=subprocess.PIPE,
+        # Linux shares the processor between sessions, so the pods then do not crowd out the daemon.
+        start_new_session=True,
     )
     try:
         same(simulator.stdout.readline(), "ready\n")
@@ -181,7 +183,7 @@ def measure(node, user_count):
     """Returns the cost of each phase in the life of that many users' agents."""
     print(f"{user_count * len(AGENTS)} agents of {user_count} users", flush=True)
     with backend(node, sessionTimeout="1h") as cluster, simulated_kubelets(node, cluster) as simulator:
-        users = [User(node, f"user{number}") for number in range(user_count)]
+        users = for_each(lambda number: User(node, f"user{number}"), range(user_count))
         names = [user.name for user in users]
         meter = Meter(node, cluster)
         with meter.phase("start"):
