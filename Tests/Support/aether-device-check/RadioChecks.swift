@@ -19,7 +19,8 @@ let radioChecks: [Check] = [
         [[keyEvent, 0x110, 1], [relativeEvent, 0, 5], [relativeEvent, 1, -3], [relativeEvent, 8, 1]]
       ),
       ("Aether", gamepad, [[keyEvent, 0x130, 1], [absoluteEvent, 0, 32767], [absoluteEvent, 0x10, 1]]),
-      ("Aether Consumer Control", [4, 0xE9, 0], [[keyEvent, 115, 1]]),
+      // The kernel adds media keys to the keyboard.
+      ("Aether Keyboard", [4, 0xE9, 0], [[keyEvent, 115, 1]]),
     ]
     for (name, report, expected) in cases {
       let input = try EventDevice(named: name)

@@ -19,6 +19,7 @@ HOST = "10.0.2.2"
 LEASE = ("10.0.2.15", HOST, "255.255.255.0")
 NAMES = {"daemon.example": HOST, "loopback.example": "127.0.0.1"}
 BYTES_PER_SECOND = 11520
+CATCH_UP_SECONDS = 0.2
 CONNECTIONS = 5
 RECEIVE_WINDOW = 5760
 COMMAND_BYTES_MAX = 256
@@ -149,6 +150,7 @@ class Module:
         self.has_output.set()
 
     async def write_line(self):
+        sent_at = 0
         while await self.has_output.wait():
             piece = self.output[: self.chance.choice([1, 2, 7, 60, 300, 300, 300])]
             count = len(piece)
@@ -162,7 +164,9 @@ class Module:
             self.output = self.output[count:]
             if not self.output:
                 self.has_output.clear()
-            await asyncio.sleep(len(piece) / BYTES_PER_SECOND)
+            # On a busy machine each sleep ends late, and the next pieces make up for that.
+            sent_at = max(sent_at, self.loop.time() - CATCH_UP_SECONDS) + len(piece) / BYTES_PER_SECOND
+            await asyncio.sleep(sent_at - self.loop.time())
 
     def read_line(self):
         try:
