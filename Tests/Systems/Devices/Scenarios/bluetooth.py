@@ -53,8 +53,9 @@ class BluetoothPhone(Central, Phone):
         self.subscribe(APP_STATUS, RESPONSE, DOWN, OTA_CONTROL, ECHO, SHELL_OUT)
 
     def write_all(self, characteristic, data, frame=lambda part: part):
-        for start in range(0, len(data), 240):
-            self.write(characteristic, frame(data[start : start + 240]), with_response=False)
+        for number, start in enumerate(range(0, len(data), 240), 1):
+            # Bumble's link has no flow control, so the phone waits for the device now and then.
+            self.write(characteristic, frame(data[start : start + 240]), with_response=number % 32 == 0)
 
 
 def fails(action, error_code):
