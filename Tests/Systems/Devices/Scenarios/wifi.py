@@ -59,7 +59,9 @@ class Shed:
         self.module = Module(self.board.module_line, NETWORKS, **options)
 
     def start(self, settings=CREDENTIALS, **options):
-        self.node.sh(f"aether device image {self.kind.name} drive --firmware {self.firmware} --name {NAME} --address {self.server} {settings}")
+        self.node.sh(
+            f"aether device image {self.kind.name} drive --firmware {self.firmware} --name {NAME} --address {self.server} {settings}"
+        )
         self.plug_in(**options)
 
     def status(self):
@@ -98,7 +100,9 @@ def follow_the_guide(node, kind, firmware):
         """The code is compiled already, so this is only the last step of `make firmware`."""
         version = re.fullmatch(rf'make firmware BOARD={kind.name} FEATURES="automata wifi" VERSION=(\S+)', command)[1]
         built = firmware if kind is MPS2 else f"{firmware}/{kind.name}"
-        node.sh(f"aether firmware assemble --firmware {built} -o .build/board-automata-wifi/{kind.name} --release {version}")
+        node.sh(
+            f"aether firmware assemble --firmware {built} -o .build/board-automata-wifi/{kind.name} --release {version}"
+        )
 
     make(build)
     node.environment["WIFI_PASSWORD"] = PASSWORD
@@ -196,7 +200,9 @@ def the_clock_is_set_without_the_daemon(node):
         shed.plug_in()
         request, board = server.recvfrom(100)
         seconds_since_1900 = 1_800_000_000 + 2_208_988_800
-        server.sendto(b"\x24\x02" + bytes(22) + request[40:] + bytes(8) + struct.pack(">II", seconds_since_1900, 0), board)
+        server.sendto(
+            b"\x24\x02" + bytes(22) + request[40:] + bytes(8) + struct.pack(">II", seconds_since_1900, 0), board
+        )
     until(lambda: "time: 1800000" in shed.board.console.run("sys info"))
     same(shed.module.mistakes, [])
 
@@ -261,7 +267,9 @@ def an_app_uses_sockets_and_a_broker(node):
     shed.online()
     board = (shed.module.loopback, 8080)
     gateway = build_gateway(node, ["10.0.2.*", "*.example"])
-    answers = Collected(node.spawn(f"mosquitto_sub -p {port} -t apps/gateway/done -t apps/gateway/state", stdout=subprocess.PIPE).stdout)
+    answers = Collected(
+        node.spawn(f"mosquitto_sub -p {port} -t apps/gateway/done -t apps/gateway/state", stdout=subprocess.PIPE).stdout
+    )
     node.apply("App", "gateway", device={"name": NAME}, source={"file": gateway}, capabilities=["network", "mqtt"])
     same(answers.queue.get(timeout=PATIENCE), "up\n")
 
@@ -324,7 +332,9 @@ def an_app_is_uploaded_by_http(node):
     shed.online()
 
     def curl(words, token=TOKEN):
-        return json.loads(node.sh(f"curl -sS -H 'Authorization: Bearer {token}' http://{shed.module.loopback}:8080{words}"))
+        return json.loads(
+            node.sh(f"curl -sS -H 'Authorization: Bearer {token}' http://{shed.module.loopback}:8080{words}")
+        )
 
     same(curl("/api/v1/info")["name"], NAME)
     assert "Bearer TOKEN" in curl("/api/v1/info", "wrong")["error"]
