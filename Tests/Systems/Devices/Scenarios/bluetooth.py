@@ -55,7 +55,7 @@ class BluetoothPhone(Central, Phone):
     def write_all(self, characteristic, data, frame=lambda part: part):
         for number, start in enumerate(range(0, len(data), 240), 1):
             # Bumble's link has no flow control, so the phone waits for the device now and then.
-            self.write(characteristic, frame(data[start : start + 240]), with_response=number % 32 == 0)
+            self.write(characteristic, frame(data[start : start + 240]), with_response=number % 4 == 0)
 
 
 def fails(action, error_code):
