@@ -4,19 +4,12 @@ import Model
 extension Access {
   /// Whether a user was removed and has not been added again. Removing a user who has the name of a local
   /// administrator does not affect that account.
-  func isRemoved(_ name: String) -> Bool {
+  public func isRemoved(_ name: String) -> Bool {
     users.removedUser(named: name) != nil && !accounts.isAdministrator(named: name)
   }
 
   /// Whether an owner is a removed user, and not also a team that still has members.
   public func isOrphaned(_ owner: String) -> Bool { isRemoved(owner) && !users.users.contains { $0.team == owner } }
-
-  /// Returns the names of the removed users, by the team that each was in.
-  public func removedMembers() -> [String: [String]] {
-    users.removedUsers.reduce(into: [:]) { members, user in
-      if isRemoved(user.name) { members[user.team ?? user.name, default: []].append(user.name) }
-    }
-  }
 
   /// Refuses a user who was removed, whoever vouches for them.
   public func refuseRemoved(_ name: String) throws(APIError) {

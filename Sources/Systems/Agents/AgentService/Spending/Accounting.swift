@@ -32,8 +32,7 @@ final class Accounting: Sendable {
 
   /// Returns the limits of owners. A node that has not heard from its leader goes by its configuration.
   func allowances(of owners: [String], _ gateway: Gateway) -> [Allowance] {
-    let removedUsers = Set(gateway.access.removedMembers().values.joined())
-    return owners.map { owner in
+    owners.map { owner in
       if !isLeader, var heard = ledger.allowance(of: owner) {
         heard.account.month = .current
         return heard
@@ -41,7 +40,7 @@ final class Accounting: Sendable {
       let limits = gateway.limits(of: owner)
       return Allowance(
         account: Ledger.Account(owner: ExactString(owner), month: .current), tokensMax: limits[.tokens],
-        costMax: limits[.cost], isRemoved: gateway.access.isOrphaned(owner), isRemovedUser: removedUsers.contains(owner)
+        costMax: limits[.cost], isRemoved: gateway.access.isOrphaned(owner), isRemovedUser: gateway.access.isRemoved(owner)
       )
     }
   }
