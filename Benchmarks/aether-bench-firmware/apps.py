@@ -9,6 +9,7 @@ import json
 import re
 import sys
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
 sys.path += map(str, Path(__file__).resolve().parents[2].glob("Tests/**/Scenarios"))
@@ -21,13 +22,20 @@ from node import Node, free_port, until
 
 TOKEN = "0123456789abcdef"
 
+Row = dict[str, object]
 
-def row(metric, unit, ours, aim=""):
+
+def row(metric: str, unit: str, ours: float, aim: str = "") -> Row:
     return {"metric": metric, "unit": unit, "ours": ours, "aim": aim, "runs": 1, "spread": 0}
 
 
+def number(label: str, text: str) -> int:
+    """Returns the number after a label in the output of the board's shell."""
+    return int(re.findall(label + r": (\d+)", text)[0])
+
+
 class Board:
-    def __init__(self, node):
+    def __init__(self, node: Node) -> None:
         self.node = node
         self.fleet = Fleet(node)
         self.counter = Counter(node)
@@ -36,13 +44,13 @@ class Board:
         self.counter.connect()
         self.shell(f"settings set secret.http {TOKEN}")
 
-    def shell(self, line):
-        return self.node.sh(f"aether device shell board-1 -- {line}")
+    def shell(self, line: str) -> str:
+        return str(self.node.sh(f"aether device shell board-1 -- {line}"))
 
-    def heap_bytes(self):
-        return int(re.search(r"heap: (\d+)", self.shell("board info"))[1])
+    def heap_bytes(self) -> int:
+        return number("heap", self.shell("board info"))
 
-    def settled_count(self):
+    def settled_count(self) -> int:
         """Returns the count of instructions once the board has become idle."""
         while True:
             count = self.counter.read()
@@ -50,7 +58,7 @@ class Board:
             if self.counter.read() - count < 100_000:
                 return count
 
-    def upload(self, name, module):
+    def upload(self, name: str, module: bytes) -> tuple[int, int]:
         """Returns the instructions for receiving and storing a module, and those for validating and installing it."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=300)
         connection.putrequest("POST", f"/api/apps/install?name={name}")
@@ -64,11 +72,11 @@ class Board:
             assert response.status == 200, response.read()
         return received - start, self.counter.read() - received
 
-    def has_run(self, name, checksum):
+    def has_run(self, name: str, checksum: int) -> bool:
         return f"checksum {checksum}" in "".join(line for line in self.shell("log").splitlines() if name in line)
 
 
-def times(board):
+def times(board: Board) -> Iterator[Row]:
     module, checksum = large_app(100 << 10)
     receiving, installing = board.upload("timed", module)
     yield row("HTTP upload of an app: received, hashed, written", "instr./byte", receiving / len(module))
@@ -88,7 +96,7 @@ def times(board):
         board.shell(f"app uninstall {name}")
 
 
-def overhead(board, kibibytes):
+def overhead(board: Board, kibibytes: int) -> Row:
     name = f"app-{kibibytes}"
     module, checksum = large_app(kibibytes << 10)
     before = board.heap_bytes()
@@ -96,14 +104,14 @@ def overhead(board, kibibytes):
     board.shell(f"app start {name}")
     until(lambda: board.has_run(name, checksum))
     description = board.shell(f"app info {name}")
-    memory = int(re.search(r"memory: (\d+)", description)[1])
-    code = int(re.search(r"cached code: (\d+)", description)[1])
+    memory = number("memory", description)
+    code = number("cached code", description)
     taken = board.heap_bytes() - before - memory - code
     board.shell(f"app uninstall {name}")
     return row(f"RAM of an app of {kibibytes} KiB, besides its memory and its cached code", "bytes", taken, "< 24000")
 
 
-def measure(node):
+def measure(node: Node) -> Iterator[Row]:
     board = Board(node)
     yield from times(board)
     # The heap grows with the first few dozen shell commands, which must not count as an app's RAM.

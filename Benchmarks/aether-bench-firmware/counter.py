@@ -4,8 +4,9 @@ import json
 import os
 import shutil
 import socket
+from typing import Any, TextIO
 
-from node import write
+from node import Node, write
 
 # The NUCLEO's clock. Times that are derived from it assume one instruction per cycle.
 NUCLEO_HERTZ = 400e6
@@ -14,20 +15,22 @@ NUCLEO_HERTZ = 400e6
 class Counter:
     """Puts a QEMU that counts before the real one in the scenario's PATH."""
 
-    def __init__(self, node):
-        self.path, self.monitor = node.folder + "/qmp", None
+    monitor: TextIO
+
+    def __init__(self, node: Node) -> None:
+        self.path = node.folder + "/qmp"
         os.mkdir(node.folder + "/bin")
         command = f'exec {shutil.which("qemu-system-arm")} "$@" -icount shift=2 -qmp unix:{self.path},server,nowait'
         os.chmod(write(node.folder + "/bin/qemu-system-arm", f"#!/bin/sh\n{command}\n"), 0o755)
         node.environment["PATH"] = f"{node.folder}/bin:{node.environment['PATH']}"
 
-    def connect(self):
+    def connect(self) -> None:
         connection = socket.socket(socket.AF_UNIX)
         connection.connect(self.path)
         self.monitor = connection.makefile("rw")
         self.ask("qmp_capabilities")
 
-    def ask(self, command, **arguments):
+    def ask(self, command: str, **arguments: object) -> Any:
         self.monitor.write(json.dumps({"execute": command, "arguments": arguments}) + "\n")
         self.monitor.flush()
         answer = next(
@@ -36,5 +39,5 @@ class Counter:
         assert "return" in answer, answer
         return answer["return"]
 
-    def read(self):
-        return self.ask("query-replay")["icount"]
+    def read(self) -> int:
+        return int(self.ask("query-replay")["icount"])

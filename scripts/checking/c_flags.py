@@ -45,7 +45,7 @@ def flags_for(file: ProjectFile) -> list[str]:
         return firmware_flags("mps2-an386", "apps radio")
     if file.matches("Firmware/*"):
         return firmware_flags("mps2-an386")
-    if file.matches("SDK/apps/*", "Examples/apps/*", "Examples/devices/*"):
+    if file.matches("SDK/apps/*", "Examples/apps/*", "Examples/devices/*", "Tests/*/Scenarios/wasm/*"):
         return [*WASM, "-ISDK/apps/c"]
     if file.matches("*/wasm/*"):
         require_debian_packages()

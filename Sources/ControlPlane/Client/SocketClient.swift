@@ -44,7 +44,11 @@ public struct SocketClient: Sendable {
     } catch let error as WebSocketError {
       if case .refused = error {
         // The same request without an upgrade returns the reason in its error response.
-        _ = try await client.call("GET", path)
+        do { _ = try await client.call("GET", path) } catch let reason as APIError {
+          // If the reason has passed meanwhile, the daemon only complains that this request is no upgrade.
+          guard reason.message.contains("a WebSocket upgrade is required") else { throw reason }
+          throw APIError(.unavailable, "\(client.context.printableServer): \(error); try again")
+        }
       }
       throw APIError(.unavailable, "\(client.context.printableServer): \(error)")
     } catch let error as NetError {

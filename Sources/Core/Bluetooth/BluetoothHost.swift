@@ -40,6 +40,9 @@ public final class BluetoothHost {
   private static var attributeService: BluetoothUUID { BluetoothUUID(0x1801) }
   private static var restartDelay: UInt64 { 2000 }
   private static var probeInterval: UInt64 { 10_000 }
+  /// A late answer is awaited for up to ``queueTimeMax``, unless no byte arrives for ``silenceMax``.
+  private static var silenceMax: UInt64 { 1000 }
+  private static var queueTimeMax: UInt64 { 20_000 }
   /// ``hasRoom`` is false from this many bytes on.
   private static var notificationBytesMax: Int { 1024 }
   private static var commandsMax: Int { 32 }
@@ -70,6 +73,7 @@ public final class BluetoothHost {
   private var observers: [(Event) -> Void] = []
   private var restartAt: UInt64 = 0
   private var probeAt: UInt64 = 0
+  private var lastReadAt: UInt64 = 0
   private var passkeyExpiry: UInt64 = 0
   /// What the controller was last told.
   private var advertised: Advertisement?
@@ -195,10 +199,12 @@ public final class BluetoothHost {
     let peerDeadline = connection?.advance(now: now) ?? .max
     guard let controller else { return restartAt }
     controller.flush()
-    let commandDeadline = controller.deadline(now: now) ?? .max
-    // The answer may be behind other bytes that have not been read yet.
-    let isLate = now >= commandDeadline && (!hasRead || now - commandDeadline >= Self.probeInterval)
-    if isLate || controller.commandCount > Self.commandsMax {
+    // The answer may be queued behind data, so a controller that is still sending gets more time.
+    if hasRead { lastReadAt = now }
+    let answerDeadline = controller.deadline(now: now)
+    let commandDeadline =
+      answerDeadline.map { min(max($0, lastReadAt + Self.silenceMax), $0 + Self.queueTimeMax) } ?? .max
+    if now >= commandDeadline || controller.commandCount > Self.commandsMax {
       fail(.silent)
       return restartAt
     }

@@ -43,6 +43,10 @@ final class ATChannel {
   private static var answerTimeout: UInt64 { 5000 }
   /// The module can still be joining a network for the firmware that ran before a reset of the board.
   private static var busyTimeout: UInt64 { 20_000 }
+  /// A late answer may be queued behind data. It is awaited for up to ``queueTimeMax``, unless no byte arrives for
+  /// ``silenceMax``.
+  private static var silenceMax: UInt64 { 1000 }
+  private static var queueTimeMax: UInt64 { 20_000 }
   private static var busyPause: UInt64 { 100 }
 
   private enum Phase { case awaitingResult, awaitingPrompt, awaitingSendResult, pausing }
@@ -56,6 +60,7 @@ final class ATChannel {
   private var phase = Phase.awaitingResult
   private var startedAt: UInt64 = 0
   private var phaseEnd: UInt64 = 0
+  private var lastReadAt: UInt64 = 0
 
   init(_ uart: any ModuleUART) { self.uart = uart }
 
@@ -90,9 +95,10 @@ final class ATChannel {
   }
 
   /// Returns the messages that have arrived.
-  func read() -> [ATMessage] {
+  func read(now: UInt64) -> [ATMessage] {
     var messages: [ATMessage] = []
     for byte in uart.read() {
+      lastReadAt = now
       if let message = parser.receive(byte) { messages.append(message) }
     }
     return messages
@@ -121,6 +127,8 @@ final class ATChannel {
   func advance(now: UInt64) -> ATCommand? {
     write([])
     guard let command, now >= phaseEnd else { return nil }
+    let isStillSending = now < lastReadAt + Self.silenceMax && now < phaseEnd + Self.queueTimeMax
+    if phase != .pausing, isStillSending { return nil }
     guard phase == .pausing, now < startedAt + Self.busyTimeout else { return command }
     transmit(command, now: now)
     return nil

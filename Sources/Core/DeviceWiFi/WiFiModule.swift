@@ -62,7 +62,7 @@ public final class WiFiModule {
   public func poll(now: UInt64) -> UInt64 {
     clock += min(now - lastPollAt, Self.pollGapMax)
     lastPollAt = now
-    for message in channel.read() { handle(message) }
+    for message in channel.read(now: now) { handle(message) }
     if let command = channel.advance(now: clock) {
       fail(.text("does not answer %; check its power, its firmware and the wires TX, RX, RTS and CTS", command.name))
     }

@@ -26,6 +26,19 @@ final class HostTests {
     #expect(bench.host.fault == .silent)
   }
 
+  @Test func anAnswerMayBeQueuedBehindData() {
+    bench.connect()
+    bench.controller.answersCommands = false
+    bench.host.isScanning = true
+    for _ in 0..<10 {
+      bench.controller.deliver(event: 0x13, [0])
+      bench.run(for: 500)
+    }
+    #expect(bench.host.fault == nil)
+    bench.run(for: 1000)
+    #expect(bench.host.fault == .silent)
+  }
+
   @Test func sharedBuffersLimitWhatIsSent() {
     bench.controller.sharesBuffers = true
     bench.connect()

@@ -97,7 +97,7 @@ def build_app(node, source, capabilities):
     """Builds a C file of this folder, and returns the path of its module."""
     name = Path(source).stem
     Path(node.folder, name).mkdir()
-    shutil.copy(Path(__file__).with_name(source), f"{node.folder}/{name}/main.c")
+    shutil.copy(Path(__file__).with_name("wasm") / source, f"{node.folder}/{name}/main.c")
     manifest = {
         "name": name,
         "version": "1.0.0",
