@@ -54,8 +54,9 @@ struct AutomatonCore: WorkloadCore {
     _ automaton: AutomatonObservation?, _ view: WorkloadView, _ plan: inout Plan
   ) -> Progress {
     if declared.isDeleting {
-      if automaton != nil { plan.command = AutomatonCommand.removeAutomaton(declared.workload) }
-      plan.isReleased = automaton == nil && view.inFlight == nil
+      let isOnNode = automaton != nil || view.observation is StoredSnapshot
+      if isOnNode { plan.command = AutomatonCommand.removeAutomaton(declared.workload) }
+      plan.isReleased = !isOnNode && view.inFlight == nil
       plan.isTransient = view.failure == nil
       return Progress(phase: "Terminating", reason: "Deleted", message: view.failure?.failure.message ?? "")
     }

@@ -9,6 +9,7 @@ import Wiring
 public struct AutomatonDriver: Driver {
   private let host: AutomatonHost
   private let placements: (any Placements)?
+  var unloaded = UnloadedAutomata()
 
   public init(_ host: AutomatonHost, placements: (any Placements)? = nil) {
     self.host = host
@@ -39,6 +40,7 @@ public struct AutomatonDriver: Driver {
       }
       do throws(HostError) {
         let status = try await host.apply(hosted)
+        unloaded.remove(id)
         await placements?.connect(key, spec.connections(to: hosted.automaton.model))
         return .success(AutomatonObservation(status, on: host))
       } catch {
@@ -59,6 +61,7 @@ public struct AutomatonDriver: Driver {
           await placements?.connect(ResourceKey(owner: spec.owner, kind: V1.Automaton.kind, name: spec.name), [])
         }
         if command.isRemoval { try await host.remove(id) } else { try await host.suspend([id]) }
+        unloaded.remove(id)
         return .success(nil)
       } catch {
         return .failure(NodeFailure(.node, code: (error as? HostError)?.code ?? "NotSaved", message: "\(error)"))
@@ -67,7 +70,10 @@ public struct AutomatonDriver: Driver {
   }
 
   public func list() async -> Result<[any WorkloadObservation], NodeFailure> {
-    .success(await host.statuses().map { AutomatonObservation($0, on: host) })
+    // An automaton that is loaded in between is in both lists, and the first entry counts.
+    let stored: [any WorkloadObservation] = unloaded.observations
+    let loaded: [any WorkloadObservation] = await host.statuses().map { AutomatonObservation($0, on: host) }
+    return .success(loaded + stored)
   }
 
   public func reports() -> AsyncStream<NodeReport> {

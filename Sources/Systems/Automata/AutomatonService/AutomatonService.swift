@@ -37,6 +37,7 @@ public struct AutomatonService: Service {
   let store: ResourceStore
   public let staging: String
   let placements: (any Placements)?
+  private let unloaded: UnloadedAutomata
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     var options = AutomatonHost.Options(directory: context.folders.state + "/automata")
@@ -45,6 +46,11 @@ public struct AutomatonService: Service {
     store = context.store
     staging = context.folders.state + "/automata/arriving"
     placements = context.service((any Placements).self)
+    let membership = context.membership
+    let doubtful = try await context.store.sharedList(kind: V1.Automaton.kind).filter { resource in
+      membership.hosts(resource) && (resource.isDeleting || membership.firstSync != nil)
+    }
+    unloaded = UnloadedAutomata(doubtful.map(\.metadata.uid).filter(host.hasSnapshot))
     await host.start()
     context.metrics.addAutomata(host)
     placements?.register(automata: self)
@@ -73,7 +79,12 @@ public struct AutomatonService: Service {
     return warnings.isEmpty ? nil : warnings.joined(separator: ". Also, ")
   }
 
-  public var driver: (any Driver)? { AutomatonDriver(host, placements: placements) }
+  public var driver: (any Driver)? {
+    var driver = AutomatonDriver(host, placements: placements)
+    driver.unloaded = unloaded
+    return driver
+  }
+
   public func routes(_ gateway: Gateway) -> [Route] {
     AutomatonRoutes(gateway: gateway, host: host, placements: placements).all
   }
