@@ -49,7 +49,9 @@ def a_member_is_supervised_and_admits_only_control_planes(_):
         worker.refuses("aether node init", "this host is a worker")
         host.sh(f"{hosts.etcdctl('c1')} get --keys-only /aether/store/head")
         identity = worker_identity(worker)
-        assert not host.succeeds(f"{hosts.etcdctl('c1', identity)} --command-timeout 2s get --keys-only /aether/store/head")
+        assert not host.succeeds(
+            f"{hosts.etcdctl('c1', identity)} --command-timeout 2s get --keys-only /aether/store/head"
+        )
         ask_peer = (
             f"curl -fsS --http1.1 --cacert {host.root}/etcd/trusted.pem https://{hosts.addresses['c1']}:7445/members"
         )

@@ -40,7 +40,8 @@ final class Accounting: Sendable {
       let limits = gateway.limits(of: owner)
       return Allowance(
         account: Ledger.Account(owner: ExactString(owner), month: .current), tokensMax: limits[.tokens],
-        costMax: limits[.cost], isRemoved: gateway.access.isOrphaned(owner), isRemovedUser: gateway.access.isRemoved(owner)
+        costMax: limits[.cost], isRemoved: gateway.access.isOrphaned(owner),
+        isRemovedUser: gateway.access.isRemoved(owner)
       )
     }
   }
