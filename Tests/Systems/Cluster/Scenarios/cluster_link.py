@@ -75,7 +75,7 @@ def machines_join_and_leave(cluster):
         leader.sh("aether node token --label zone=a"),
         leader.sh("aether node token"),
     )
-    addresses, authority, name, secret, _ = unpack(token)
+    addresses, authority, name, secret, *_ = unpack(token)
     leader.sh(f"aether node revoke {unpack(revoked)[2]}")
     same(
         [line.split()[0] for line in leader.sh("aether node tokens").splitlines()],
@@ -338,7 +338,7 @@ class Peer:
             name,
             ec.generate_private_key(ec.SECP256R1()),
         )
-        _, _, token, secret, _ = unpack(leader.sh("aether node token"))
+        _, _, token, secret, *_ = unpack(leader.sh("aether node token"))
         request = x509.CertificateSigningRequestBuilder(x509.Name([])).sign(
             self.key, hashes.SHA256()
         )

@@ -280,8 +280,11 @@ def a_member_that_is_cut_off_says_so(node):
         until(lambda: "stale" not in show(other, number))
         same(status(other)["warnings"], [])
 
+        # A member writes a decision to its log with its next vote, and otherwise learns it again from the others.
+        propose(other, title="later")
         # The others reject the initiative without m5, which then finds nobody to ask.
-        other.kill()
+        other.daemon.terminate()
+        other.daemon.wait()
         for name in ["ada", "bob"]:
             node.sh(f"aether swarm vote s {number} reject --as {name}")
         unseen = propose(node, title="without m5")
