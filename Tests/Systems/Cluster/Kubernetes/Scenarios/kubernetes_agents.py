@@ -10,7 +10,7 @@ import threading
 from chats import FAST, User, ask
 from kubernetes_real import image_name
 from kubernetes_server import kubernetes
-from node import PROGRAMS, Skipped, free_port, main, same, scenario, until, write
+from node import PROGRAMS, Skipped, free_port, main, read, same, scenario, until, write
 
 IMAGE, BOX = image_name("agents-aether"), image_name("agents-box")
 SANDBOXES = "aether/part=sandboxes"
@@ -138,6 +138,7 @@ def keys_stay_outside_and_mistakes_are_named(node):
         if cluster.is_strict:
             # The way into the pod breaks with the API server, and comes back with it.
             cluster.outage(True)
+            until(lambda: "lost the Lease" in read(node.folder + "/log"))
             cluster.outage(False)
             until(lambda: node.result("aether agent chat a -m ping").stdout.strip() == "pong")
             same(cluster.get("pods", pod["metadata"]["name"])["metadata"]["uid"], pod["metadata"]["uid"])

@@ -1,4 +1,5 @@
 import JSON
+import Logging
 import Model
 import Net
 
@@ -43,6 +44,10 @@ public struct LeaderElection: Sendable {
         await waiting(outcome)
       } else if await hold(claim, since: start, lead) {
         break
+      } else if !Task.isCancelled {
+        Logger("kubernetes").warning(
+          "lost the Lease: it was taken over, or the API server or this host was too slow to renew it",
+          ["lease": .string(name)])
       }
       try? await pause(interval * Double.random(in: 1...1.2))  // The loop sees a cancellation.
     }
