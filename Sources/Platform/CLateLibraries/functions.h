@@ -11,7 +11,8 @@ SSL(ERR_clear_error) SSL(ERR_get_error) SSL(ERR_peek_error) SSL(ERR_peek_last_er
 SSL(EVP_CIPHER_CTX_ctrl) SSL(EVP_CIPHER_CTX_free) SSL(EVP_CIPHER_CTX_new) SSL(EVP_CIPHER_CTX_set_padding)
 SSL(EVP_CIPHER_fetch) SSL(EVP_CIPHER_free) SSL(EVP_CipherFinal_ex) SSL(EVP_CipherInit_ex2) SSL(EVP_CipherUpdate)
 SSL(EVP_Digest) SSL(EVP_DigestFinal_ex) SSL(EVP_DigestInit_ex2) SSL(EVP_DigestSign) SSL(EVP_DigestSignInit)
-SSL(EVP_DigestUpdate) SSL(EVP_DigestVerify) SSL(EVP_DigestVerifyInit) SSL(EVP_MD_CTX_free) SSL(EVP_MD_CTX_new)
+SSL(EVP_DigestUpdate) SSL(EVP_DigestVerify) SSL(EVP_DigestVerifyInit) SSL(EVP_EncryptInit_ex2) SSL(EVP_EncryptUpdate)
+SSL(EVP_aes_128_ecb) SSL(EVP_MD_CTX_free) SSL(EVP_MD_CTX_new)
 SSL(EVP_MD_fetch) SSL(EVP_PKEY2PKCS8) SSL(EVP_PKEY_CTX_free) SSL(EVP_PKEY_CTX_new) SSL(EVP_PKEY_CTX_new_from_name)
 SSL(EVP_PKEY_CTX_new_id) SSL(EVP_PKEY_CTX_set_ec_paramgen_curve_nid) SSL(EVP_PKEY_CTX_set_rsa_keygen_bits)
 SSL(EVP_PKEY_derive) SSL(EVP_PKEY_derive_init) SSL(EVP_PKEY_derive_set_peer) SSL(EVP_PKEY_eq) SSL(EVP_PKEY_free)
@@ -45,7 +46,7 @@ SSL(X509_STORE_new) SSL(X509_VERIFY_PARAM_set1_ip_asc) SSL(X509_add1_ext_i2d) SS
 SSL(X509_free) SSL(X509_get0_authority_key_id) SSL(X509_get0_notAfter) SSL(X509_get0_notBefore)
 SSL(X509_get0_serialNumber) SSL(X509_get_ext_d2i) SSL(X509_get_issuer_name) SSL(X509_get_pubkey)
 SSL(X509_get_serialNumber) SSL(X509_get_subject_name) SSL(X509_getm_notAfter) SSL(X509_getm_notBefore) SSL(X509_new)
-SSL(X509_set_issuer_name) SSL(X509_set_pubkey) SSL(X509_set_version) SSL(X509_sign) SSL(X509_verify_cert)
+SSL(X509_set_issuer_name) SSL(X509_set_pubkey) SSL(X509_set_version) SSL(X509_sign) SSL(X509_verify) SSL(X509_verify_cert)
 SSL(X509_verify_cert_error_string) SSL(d2i_AutoPrivateKey) SSL(d2i_ECDSA_SIG) SSL(d2i_PUBKEY) SSL(d2i_X509)
 SSL(d2i_X509_REQ) SSL(i2d_ECDSA_SIG) SSL(i2d_PKCS8_PRIV_KEY_INFO) SSL(i2d_PUBKEY) SSL(i2d_X509) SSL(i2d_X509_REQ)
 
