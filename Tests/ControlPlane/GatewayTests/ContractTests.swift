@@ -45,6 +45,7 @@ import YAML
   func routesAndContractAgree(_ module: String, _ part: String) throws {
     let folder = ContractTests.root.appendingPathComponent("Sources/\(module)").path
     let route = try Regex(#"Route\(\s*\.([a-z]+),\s*"([^"]+)""#, as: (Substring, Substring, Substring).self)
+    let constant = try Regex(#"static let (\w+) = ("/v1/[^"]+")"#, as: (Substring, Substring, Substring).self)
     var routes: Set<String> = []
     var hasWorkloads = false
     let foldersWithRoutes = ["Workloads/", "Spending/", "Passwords/"]
@@ -52,7 +53,9 @@ import YAML
     where file.hasSuffix(".swift") && file != "ControlSocket.swift"
       && (!file.contains("/") || foldersWithRoutes.contains(where: file.hasPrefix) || module == "ControlPlane/Gateway")
     {
-      let text = try String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8)
+      var text = try String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8)
+      // A route may take its path from a constant in the same file.
+      for match in text.matches(of: constant) { text.replace("Self.\(match.output.1)", with: match.output.2) }
       hasWorkloads = hasWorkloads || text.contains("Workload(")
       for match in text.matches(of: route) { routes.insert("\(match.output.1) \(match.output.2)") }
     }
