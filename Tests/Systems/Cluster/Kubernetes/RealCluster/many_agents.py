@@ -35,6 +35,7 @@ IDLE_SECONDS = 65
 
 @dataclasses.dataclass
 class Cost:
+    seconds: float
     cpu_seconds: float
     memory_mebibytes: float
     requests: list
@@ -82,10 +83,10 @@ class Meter:
         began = time.monotonic()
         yield
         cpu_seconds = self.cpu_seconds() - (cpu_before if self.node.daemon is daemon else 0)
-        cost = Cost(cpu_seconds, self.memory_mebibytes(), self.new_requests())
+        cost = Cost(time.monotonic() - began, cpu_seconds, self.memory_mebibytes(), self.new_requests())
         self.costs[name] = cost
         print(
-            f"  {name:9}{time.monotonic() - began:6.0f} s{cost.cpu_seconds:8.1f} s of CPU"
+            f"  {name:9}{cost.seconds:6.0f} s{cost.cpu_seconds:8.1f} s of CPU"
             f"{cost.memory_mebibytes:7.0f} MiB{len(cost.requests):7} requests",
             flush=True,
         )
@@ -175,6 +176,18 @@ def wait_for_quiet(meter):
     assert any(is_quiet() for _ in range(20)), "the daemon keeps making requests for idle agents"
 
 
+def own_cpu_seconds(costs, phase):
+    """Returns the CPU time of a phase. That of the sessions leaves out the heartbeats, which the idle phase measures.
+
+    All agents send heartbeats throughout the sessions. Ten times as many sessions take this host ten times as long, so
+    the heartbeats would count a hundred times although they grow linearly.
+    """
+    cost = costs[phase]
+    if phase != "sessions":
+        return cost.cpu_seconds
+    return cost.cpu_seconds - cost.seconds * costs["idle"].cpu_seconds / costs["idle"].seconds
+
+
 def pod_uids(cluster):
     return {pod["metadata"]["uid"] for pod in cluster.list("pods")}
 
@@ -235,7 +248,7 @@ def costs_grow_at_most_linearly(node):
     too_steep = []
     for phase in small:
         factors = {
-            "CPU time": large[phase].cpu_seconds / small[phase].cpu_seconds,
+            "CPU time": own_cpu_seconds(large, phase) / own_cpu_seconds(small, phase),
             "memory": large[phase].memory_mebibytes / small[phase].memory_mebibytes,
             "requests": len(large[phase].requests) / len(small[phase].requests),
         }

@@ -201,6 +201,26 @@ def starts_take_turns_on_a_slow_server(node):
 
 
 @scenario
+def agents_reconnect_a_few_at_a_time(node):
+    """If all did so at once, thousands would run out of time together, again and again."""
+    names = [f"a{number}" for number in range(8)]
+    with backend(node) as cluster:
+        if not cluster.is_strict:
+            raise Skipped("only the API server of the tests can be slowed down")
+        for name in names:
+            declare(node, "Agent", name, isolation="cell", cpu="100m", memory="128Mi", disk="256Mi")
+        for name in names:
+            same(ask(node, name, "say hello"), "hello")
+        node.kill()
+        cluster.exec_delay_seconds = 1
+        node.start()
+        for name in names:
+            same(ask(node, name, "say hello"), "hello")
+        # Each of the two nodes may have two connections that are being opened.
+        assert 0 < cluster.delayed_execs_max <= 4, cluster.delayed_execs_max
+
+
+@scenario
 def a_machine_is_a_pod_with_a_disk(node):
     def phase(name, wanted):
         node.sh(f"aether wait machine {name} --for phase={wanted} --timeout 60s")

@@ -352,6 +352,9 @@ class StrictCluster(Client):
         # Reads of single pods are not answered while this is set.
         self.holds_pod_reads = False
         self.delay_seconds = 0
+        self.exec_delay_seconds = 0
+        self.delayed_execs = 0
+        self.delayed_execs_max = 0
         authority = base64.b64encode(read(folder + "/ca.pem").encode()).decode()
         configuration = {
             "apiVersion": "v1",
@@ -489,6 +492,11 @@ class StrictCluster(Client):
                 await asyncio.sleep(0.05)
             if self.delay_seconds:
                 await asyncio.sleep(self.delay_seconds)
+            if part == "exec" and self.exec_delay_seconds:
+                self.delayed_execs += 1
+                self.delayed_execs_max = max(self.delayed_execs, self.delayed_execs_max)
+                await asyncio.sleep(self.exec_delay_seconds)
+                self.delayed_execs -= 1
         if verb in ("list", "watch"):
             return await (self.page if verb == "list" else self.watch)(request, plural)
         if verb == "get":

@@ -35,6 +35,7 @@ final class PodSandboxes: RemoteSandboxHost {
   private let pods = SandboxPodCache()
   private let requests = AsyncSemaphore(PodSandboxes.requestsAtOnceMax)
   private let newcomers = AsyncSemaphore(PodSandboxes.newcomersMax)
+  private let execs = ExecQueue()
   private let news = AsyncStream.makeStream(of: String.self)
 
   init(_ backend: Backend, _ context: ServiceContext) {
@@ -83,13 +84,14 @@ final class PodSandboxes: RemoteSandboxHost {
     }
   }
 
-  /// Sends one read through the queue of requests. Only a few newcomers do so at a time, so operations begin no faster
-  /// than the API server answers, and one that only waits for its pod holds up no other.
+  /// Passes through the queues of connections and of requests. Only a few newcomers do so at a time, so operations begin
+  /// no faster than the API server answers, and one that only waits for its pod holds up no other.
   func waitForTurn(_ id: String) async {
     // The operation itself meets these failures again, and reports them.
     guard let client = try? await backend.held().client else { return }
     await newcomers.enter()
     defer { newcomers.leave() }
+    await execs.waitForEarlierConnections()
     _ = try? await pod(id, client)
   }
 
@@ -246,8 +248,8 @@ final class PodSandboxes: RemoteSandboxHost {
 
   func exec(_ id: String, _ command: ProcessConfiguration) async throws -> any CommandSession {
     let client = try await backend.held().client
-    return try await ToolboxCommand(
-      command, in: ContainerAddress(pod: SandboxManifest.name(id), container: SandboxManifest.container, client))
+    let address = ContainerAddress(pod: SandboxManifest.name(id), container: SandboxManifest.container, client)
+    return try await execs.open(on: pods[id]?.nodeName ?? "") { try await ToolboxCommand(command, in: address) }
   }
 
   func readLog(_ id: String, _ query: LogQuery) async throws -> any LogSource {

@@ -17,6 +17,8 @@ struct SandboxPod {
   init(_ json: JSON) { self.json = json }
 
   var id: String { (json["metadata"]?["labels"]?[SandboxManifest.idLabel]).text }
+  /// The name is empty until Kubernetes has chosen a node.
+  var nodeName: String { (json["spec"]?["nodeName"]).text }
   private var status: JSON { json["status"] ?? [:] }
   private var main: JSON? { status["containerStatuses"].items.first?["state"] }
   private var states: [JSON] {
