@@ -119,12 +119,7 @@ package struct ModelSpec {
     for (index, pattern) in model.allowed.enumerated() {
       try ModelCatalog.check(pattern, at: "\(path).allowed[\(index)]")
     }
-    var url = model.url ?? defaultURL
-    // Remove the endings that the provider's SDKs add themselves.
-    for ending in ["/"] + (model.provider == .anthropic ? ["/messages", "/v1"] : ["/chat/completions"])
-    where url.hasSuffix(ending) {
-      url.removeLast(ending.count)
-    }
+    let url = Self.baseURL(of: model.url ?? defaultURL, isAnthropic: model.provider == .anthropic)
     var rule = try EgressRule.of(
       url: url, Endpoint(model.json), path, header: model.provider == .anthropic ? "x-api-key" : "authorization",
       owner: owner)
@@ -144,6 +139,16 @@ package struct ModelSpec {
     settings[.budget] = model.budget.map { $0.json.with(["time": $0.time?.inMilliseconds.json]) }
     settings[.context] = context.json
     fields = settings
+  }
+
+  /// Removes the end of the path that the provider's SDKs add themselves. A query, such as Azure's `api-version`, stays.
+  private static func baseURL(of url: String, isAnthropic: Bool) -> String {
+    var base = url.prefix { $0 != "?" }
+    let query = url[base.endIndex...]
+    for ending in ["/"] + (isAnthropic ? ["/messages", "/v1"] : ["/chat/completions"]) where base.hasSuffix(ending) {
+      base.removeLast(ending.count)
+    }
+    return String(base + query)
   }
 }
 

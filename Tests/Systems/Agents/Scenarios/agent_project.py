@@ -1,11 +1,13 @@
 """An agent's tools in a real project: ignore files, logs of commands, and MCP servers in the workspace."""
 
+import http.server
 import json
 import re
 import shlex
+import threading
 
 from chats import FAST, User, pids
-from node import main, same, scenario, until
+from node import free_port, main, same, scenario, until
 from vendors import Plan, Vendors
 
 IGNORE_FILES = {
@@ -26,6 +28,19 @@ for call in map(json.loads, sys.stdin):
     if "id" in call:
         answer = {"result": result} if result else {"error": {"code": -32601, "message": "unknown"}}
         print(json.dumps({"jsonrpc": "2.0", "id": call["id"]} | answer), flush=True)
+"""
+PAGED_SERVER = """
+import json, sys
+for line in sys.stdin:
+    request = json.loads(line)
+    answer = {"result": {"tools": [{"name": "first"}], "nextCursor": ""}}
+    if request["method"] == "initialize":
+        answer = {"result": {"protocolVersion": "2025-06-18"}}
+    elif "cursor" in request["params"]:
+        others = {"continues": {"result": {"tools": [{"name": "second"}]}}, "refuses": {"error": {"code": -32602, "message": "no"}}}
+        answer = others.get(sys.argv[1], answer)
+    if "id" in request:
+        print(json.dumps({"jsonrpc": "2.0", "id": request["id"]} | answer), flush=True)
 """
 
 
@@ -81,6 +96,78 @@ def an_agent_reads_what_its_commands_write(node):
 
 
 @scenario
+def every_part_of_a_long_file_can_be_read(node):
+    ada = start(node)
+    ada.create("a")
+    text = "short\n" + "".join(f"{number}€é" for number in range(9000)) + "\nline\n" * 9000 + "end"
+    ada.call("PUT", "/v1/agents/a/file?path=long", data=text.encode())
+    found, place = "", {}
+    for _ in range(20):
+        turn = ada.turn("a", "call fs.read " + json.dumps({"path": "long"} | place))
+        (result,) = [event["result"] for event in turn if event["type"] == "tool_complete"]
+        gap = re.search(r"\n\[\d+ bytes left out, from line (\d+) and column (\d+)\]\n", result)
+        found += result[: gap.start()] if gap else result
+        if not gap:
+            break
+        place = {"line": int(gap[1]), "column": int(gap[2])}
+    assert found == text, (len(found), len(text))
+
+
+@scenario
+def quoted_numbers_and_booleans_are_accepted(node):
+    ada = start(node)
+    ada.create("a")
+    ada.ask("a", "run seq 3 >3; echo 3 >.gitignore")
+    same(ada.ask("a", 'call fs.read {"path": "3", "line": "2", "count": "1"}'), "2")
+    same(ada.ask("a", 'call search.code {"pattern": "2", "ignored": "True"}'), "3:2:2")
+    assert "must be of type integer" in ada.ask("a", 'call fs.read {"path": "3", "line": "true"}')
+
+
+@scenario
+def a_page_is_decoded_or_marked_as_garbled(node):
+    pages = {"iso-8859-1": "Café Straße", "shift_jis": "日本語", "utf-8": "€" * 20000}
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def log_message(self, *_):
+            pass
+
+        def do_GET(self):
+            charset = self.path[1:]
+            self.send_response(200)
+            self.send_header("content-type", f'text/plain; charset="{charset.upper()}"')
+            self.end_headers()
+            self.wfile.write(pages[charset].encode(charset))
+
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Handler)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    ada, host = start(node), f"127.0.0.1:{server.server_port}"
+    ada.create("a", egress=[{"host": host, "private": True}])
+    found = {charset: ada.ask("a", f"fetch http://{host}/{charset}") for charset in pages}
+    same([charset for charset, text in found.items() if "not UTF-8" in text], ["shift_jis"])
+    assert found["iso-8859-1"].endswith("\n\nCafé Straße"), found["iso-8859-1"]
+
+
+@scenario
+def a_turn_without_an_answer_says_so(node):
+    ada, plans = start(node), [Plan(""), Plan()]
+    ada.create("a", model=Vendors(lambda *_: plans.pop(0)).model("openai"))
+    chat = f"AETHER_TOKEN={ada.token} aether agent chat a -m Hello 2>&1"
+    assert "has ended the turn without an answer" in node.sh(chat)
+    same(node.sh(chat), "Done.")
+
+
+@scenario
+def an_empty_cursor_may_or_may_not_end_a_list_of_tools(node):
+    ada = start(node)
+    modes = ["continues", "restarts", "refuses"]
+    servers = [{"name": mode, "command": ["python3", "-c", PAGED_SERVER, mode]} for mode in modes]
+    ada.create("a", tools={"enabled": [], "servers": servers})
+    offered = re.findall(r"\w+__\w+", ada.ask("a", "call missing {}"))
+    same(offered, ["continues__first", "continues__second", "restarts__first", "refuses__first"])
+    assert "listed twice" not in ada.log("a")
+
+
+@scenario
 def an_mcp_server_works_in_the_workspace(node):
     ada = start(node)
     node.sh(f"aether agent create a --isolation cell --mcp {shlex.quote('s=workspace:python3 /state/home/server.py')}")
@@ -110,6 +197,15 @@ def the_default_prompt_describes_the_sandbox(node):
     (text,) = system("plain")
     assert "/state/workspaces/default" in text and "*.debian.org" in text and "60 s" in text, text
     same((system("told", instructions="Be brief."), system("bare", {"enabled": []})), (["Be brief."], []))
+
+
+@scenario
+def the_url_of_a_model_may_be_a_whole_endpoint_with_a_query(node):
+    ada, vendors = start(node), Vendors()
+    for vendor, path in [("openai", "/chat/completions"), ("anthropic", "/v1/messages")]:
+        ada.create(vendor, model=vendors.model(vendor, url=f"{vendors.url(vendor)}?api-version=1"))
+        ada.ask(vendor, "Hello")
+        same(vendors.paths[-1], f"/{vendor}{path}?api-version=1")
 
 
 main()

@@ -234,7 +234,7 @@ def faulty_servers(ada):
     ]
     same(use("odd__echo", content=content, isError=True), "error: [resource file:///a]\ntext\n[link file:///b] b")
     assert use("odd__huge", size=1 << 20).endswith(f"x\n[{(1 << 20) - (32 << 10)} bytes left out]")
-    assert "more than 10 s" in use("slow__hang")
+    assert "more than 10 s, the limit spec.tools.servers[].timeout" in use("slow__hang")
     same(use("slow__bare"), "bare -32601")
     for line in ["odd: not MCP, on standard output: Odd server", "scalar is left out", "slow: restarting:"]:
         assert line in ada.log("rough"), line

@@ -154,6 +154,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
     def do_POST(self):
+        self.server.paths.append(self.path)
         vendor = self.path.split("/")[1]
         body = json.loads(self.rfile.read(int(self.headers["content-length"])))
         try:
@@ -214,6 +215,7 @@ class Vendors(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", free_port()), Handler)
         self.think, self.cut, self.numbers, self.is_stalled = think, cut, itertools.count(), threading.Event()
         self.bills, self.refusals, self.sent = [], [], collections.defaultdict(dict)
+        self.paths = []
         self.origin = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 

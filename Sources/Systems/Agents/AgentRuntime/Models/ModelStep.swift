@@ -177,6 +177,10 @@ final class ModelStep {
         "the provider does not accept \(turns) failed, so the model does not get that; send again what you need"
       try agent.add(["type": "notice", "text": .string(text)])
     }
+    let isSilent = canContinue && calls.isEmpty && sent.text.allSatisfy(\.isWhitespace)
+    if isSilent, agent.configuration.usesProvider, !turn.isApart {
+      try agent.add(["type": "notice", "text": "the model has ended the turn without an answer"])
+    }
     try agent.add(
       reply.usage.with([
         "type": "step_end", "text": .string(sent.text), "calls": .array(canContinue ? calls : []),

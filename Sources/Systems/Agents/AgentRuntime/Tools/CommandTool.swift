@@ -10,7 +10,7 @@ extension Tool {
   static let command = Tool(
     "cmd.run", "Run a shell command in the workspace, without input. Servers can be left running with &.",
     [
-      .required("command", "For sh -c"),
+      .required("command", "For sh -c, not bash"),
       .optional("background", "boolean", "For long work: return at once, and write the output to a file"),
     ]
   ) { call in

@@ -17,10 +17,11 @@ extension Tool {
       return names.isEmpty ? "(no files)" : names.joined(separator: "\n")
     },
     Tool(
-      "fs.read", "Read a text file or look at an image. The middle of a long text is left out; read that by lines.",
+      "fs.read", "Read a text file or look at an image. The middle of a long text is left out.",
       [
         path, .optional("line", "integer", "The first line, from 1"),
         .optional("count", "integer", "How many lines, at least 1"),
+        .optional("column", "integer", "First byte of that line"),
       ]
     ) { call in
       let bytes = try contents(of: call.workspace.resolveForReading(call["path"].text))
@@ -28,10 +29,9 @@ extension Tool {
         try call.show(bytes)
         return "[\(type), \(bytes.count) bytes]"
       }
-      return try text(of: bytes).split(separator: 10, omittingEmptySubsequences: false)
-        .dropFirst(Int(call["line"]?.integerValue ?? 1) - 1).prefix(Int(call["count"]?.integerValue ?? 1 << 40)).map(
-          \.text
-        ).joined(separator: "\n")
+      return try excerpt(
+        of: text(of: bytes), line: Int(call["line"]?.integerValue ?? 1), column: Int(call["column"]?.integerValue ?? 1),
+        lineCount: Int(call["count"]?.integerValue ?? .max))
     },
     Tool("fs.write", "Create or replace a file, and its directories.", [path, .required("content", "The whole text")]) {
       call in
@@ -81,10 +81,30 @@ extension Tool {
     return bytes.trimmingPrefix([0xef, 0xbb, 0xbf]).split(
       separator: bytes.position(of: 10) == nil ? 13 : 10, omittingEmptySubsequences: false
     ).map {
-      Array(
-        (String(validating: $0, as: UTF8.self)
-          ?? String(decoding: $0.map { $0 >> 5 == 4 ? windows1252[Int($0 & 31)] : UInt16($0) }, as: UTF16.self)).utf8)
+      Array((String(validating: $0, as: UTF8.self) ?? text(ofWindows1252: $0)).utf8)
     }.joined(separator: [10]).map(\.self)
+  }
+
+  static func text(ofWindows1252 bytes: some Collection<UInt8>) -> String {
+    String(decoding: bytes.map { $0 >> 5 == 4 ? windows1252[Int($0 & 31)] : UInt16($0) }, as: UTF16.self)
+  }
+
+  /// Returns lines of a text in UTF-8. If they do not fit a result, a note in place of their middle says where that
+  /// begins, so that a line of any length can be read.
+  private static func excerpt(of text: [UInt8], line: Int, column: Int, lineCount: Int) -> String {
+    let lines = text.split(separator: 10, omittingEmptySubsequences: false).dropFirst(line - 1).prefix(lineCount)
+    guard let first = lines.first, let last = lines.last else { return "" }
+    func characterStart(_ index: Int) -> Int { text[...index].lastIndex { $0 & 0xc0 != 0x80 } ?? index }
+    let wanted = text[first.dropFirst(column - 1).startIndex..<last.endIndex]
+    guard wanted.count > resultBytesMax else { return wanted.text }
+    let gap =
+      characterStart(wanted.startIndex + resultBytesMax / 2)..<characterStart(wanted.endIndex - resultBytesMax / 2)
+    let before = text[..<gap.lowerBound]
+    let gapLine = before.count { $0 == 10 } + 1
+    let gapColumn = gap.lowerBound - (before.lastIndex(of: 10) ?? -1)
+    return wanted[..<gap.lowerBound].text
+      + "\n[\(gap.count) bytes left out, from line \(gapLine) and column \(gapColumn)]\n"
+      + wanted[gap.upperBound...].text
   }
 
   /// On bytes, so that the rest of the file stays as it is.

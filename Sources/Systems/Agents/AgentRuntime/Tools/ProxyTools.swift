@@ -4,6 +4,8 @@ import JSON
 /// Tools whose work is done, and whose limits are enforced, by the node.
 extension Tool {
   private static let methods = ["GET", "POST", "PUT", "PATCH", "DELETE"]
+  /// Browsers read all of these as Windows-1252 (WHATWG Encoding, section 4.2).
+  private static let westernCharsets = ["windows-1252", "cp1252", "iso-8859-1", "latin1", "us-ascii"]
 
   static let request = Tool(
     "http.request",
@@ -80,9 +82,21 @@ extension Tool {
     while let piece = try response.next() {
       body += piece
       if body.count > resultBytesMax || .now > deadline {
-        return (head, body.prefix(resultBytesMax).text + "\n[the rest is left out]")
+        let start = Array(body.prefix(resultBytesMax))
+        return (head, text(ofBody: start, isCut: true, head.headers) + "\n[the rest is left out]")
       }
     }
-    return (head, body.text)
+    return (head, text(ofBody: body, isCut: false, head.headers))
+  }
+
+  /// Decodes a response as UTF-8, or as Windows-1252 if it says so. For any other encoding, a note precedes the text.
+  private static func text(ofBody body: [UInt8], isCut: Bool, _ headers: HTTPHeaders) -> String {
+    // A cut may have split the last character.
+    let isUTF8 = (0...(isCut ? 3 : 0)).contains { String(validating: body.dropLast($0), as: UTF8.self) != nil }
+    if isUTF8 { return body.text }
+    let parameters = (headers["content-type"] ?? "").lowercased().filter { $0 != "\"" && $0 != " " }.split(
+      separator: ";")
+    if westernCharsets.contains(where: { parameters.contains("charset=\($0)") }) { return text(ofWindows1252: body) }
+    return "[the content is not UTF-8, so characters are missing; a command can download and convert it]\n" + body.text
   }
 }

@@ -79,7 +79,8 @@ struct Tool: Sendable {
     if json["is_cut"] == true {
       throw Failure("the call reached the limit of tokens for one answer and was not run; send less at a time")
     }
-    guard let arguments = json["args"]?.objectValue else { throw refusal(ofArguments: json["args"].text) }
+    guard let given = json["args"]?.objectValue else { throw refusal(ofArguments: json["args"].text) }
+    let arguments = unquoted(given, for: tool.schema)
     var images: [JSON] = []
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace) {
       images.append(try Images(of: workspace.agent).store($0))

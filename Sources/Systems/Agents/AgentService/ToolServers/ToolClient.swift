@@ -49,15 +49,25 @@ actor ToolClient {
 
   func tools(of spec: ToolServerSpec) async throws -> ToolList {
     var (list, cursors, share) = (ToolList(version: version ?? ""), [String](), WorkShare())
+    var firstName: JSON?
     for _ in 0..<Self.pagesMax {
-      let page = try await request("tools/list", JSON.object([:]).with(["cursor": cursors.last.map(JSON.string)]))
+      // An empty cursor is valid, but some servers mark their last page with it. They refuse it, or begin again.
+      let mayBePastEnd = cursors.last == ""
+      let page: JSON
+      do {
+        page = try await request("tools/list", JSON.object([:]).with(["cursor": cursors.last.map(JSON.string)]))
+      } catch is RPCError where mayBePastEnd { break }
+      let name = page["tools"].items.first?["name"]
+      if mayBePastEnd, name == firstName { break }
+      firstName = firstName ?? name
       for tool in page["tools"].items {
         let begin = ContinuousClock.now
         list.add(tool, of: spec, hiding: log.hide)
         try await share.pause(since: begin)
       }
-      let next = page["nextCursor"].text
-      if next.isEmpty || next.utf8.count > 16 << 10 || cursors.contains(next) { break }
+      guard let next = page["nextCursor"]?.stringValue, next.utf8.count <= 16 << 10, !cursors.contains(next) else {
+        break
+      }
       cursors.append(next)
     }
     list.noteMissing(of: spec)

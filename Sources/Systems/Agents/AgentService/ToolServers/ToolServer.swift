@@ -75,7 +75,10 @@ actor ToolServer {
         "isError": .bool(result["isError"] == true), "images": .array(ToolResult.images(of: result)),
       ]
     } catch  where !(error is ServerGone || error is CancellationError) {
-      let reason = client.log.hide(error.reason).printable(2000)
+      var reason = client.log.hide(error.reason).printable(2000)
+      if (error as? APIError)?.code == .requestTimeout {
+        reason += ", the limit spec.tools.servers[].timeout; the call may have had effects"
+      }
       client.log.add("\(tool.ownName) has failed: \(reason)", level: "warn")
       throw APIError(.unavailable, reason)
     }
