@@ -23,6 +23,9 @@ public protocol Hypervisor: Sendable {
   func restore(_ hardware: Hardware, from saved: String, _ sockets: Sockets) throws
   /// Idempotent.
   func setPaused(_ isPaused: Bool, _ sockets: Sockets) throws
+  /// Whether the hypervisor has paused the guest by itself, because the node has no space for a write. Resuming the
+  /// guest tries that write again.
+  func isWaitingForSpace(_ sockets: Sockets) throws -> Bool
   /// Saves a paused machine, which can be resumed afterwards.
   func save(_ sockets: Sockets) throws
   /// Asks the guest to do with so much of the memory that it booted with.
@@ -35,6 +38,7 @@ public protocol Hypervisor: Sendable {
 
 extension Hypervisor {
   public func environment(_ hardware: Hardware) -> [String: String] { [:] }
+  public func isWaitingForSpace(_ sockets: Sockets) throws -> Bool { false }
 
   /// Where the program is installed.
   public var path: String? {

@@ -67,8 +67,9 @@ public struct QEMU: Hypervisor {
       ("device", "virtio-balloon-\(bus),free-page-reporting=\(hardware.memory == .anonymous ? "on" : "off")"),
     ]
     for (index, disk) in hardware.disks.enumerated() {
-      // With a full disk on the node, the guest gets errors instead of being paused.
-      let access = disk.isReadOnly ? "readonly=on,file.locking=off" : "discard=unmap,werror=report"
+      // A full disk on the node pauses the guest. With an error instead, its kernel would drop data that programs have
+      // written already, and make its file system read-only.
+      let access = disk.isReadOnly ? "readonly=on,file.locking=off" : "discard=unmap,werror=enospc"
       options += [
         ("drive", "if=none,id=disk\(index),file=\(disk.path),format=\(disk.isOverlay ? "qcow2" : "raw"),\(access)"),
         ("device", "virtio-blk-\(bus),drive=disk\(index)"),
@@ -102,6 +103,10 @@ public struct QEMU: Hypervisor {
 
   public func setPaused(_ isPaused: Bool, _ sockets: Sockets) throws {
     try Monitor(sockets).call(isPaused ? "stop" : "cont")
+  }
+
+  public func isWaitingForSpace(_ sockets: Sockets) throws -> Bool {
+    try Monitor(sockets).call("query-status")["status"] == "io-error"
   }
 
   /// Despite its name the command works without Xen. It is the only one that leaves out privately mapped memory.

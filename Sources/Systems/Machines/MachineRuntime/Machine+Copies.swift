@@ -14,6 +14,7 @@ extension Machine {
     do {
       var copy = try await enqueue { machine in
         guard try !machine.sharesFiles else { throw MachineError("it cannot be copied while it has a volume") }
+        try machine.requireSpace()
         let result = await Task { try await machine.copyFiles(into: target) }.result
         try await machine.goOn()
         return try result.get()

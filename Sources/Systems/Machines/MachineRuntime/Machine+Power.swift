@@ -74,7 +74,7 @@ extension Machine {
       record.platform = fleet.options.platform(of: driver)
       try await Thread.attempt(name: "machine") { [folder] in
         if hardware.memory == .ownFile { try SparseFile.reserve(folder.memory) }
-        try driver.boot(hardware, up.jail.sockets)
+        try up.processors.boot(hardware)
       }
       if !record.isForeign {
         _ = try await Thread.attempt(name: "machine") { try up.control.order(nil, within: Machine.bootTime) }
@@ -149,12 +149,16 @@ extension Machine {
   }
 
   func renew() {
-    later("renew the guest's identity") { if $0.record.state == .running { try await $0.announce() } }
+    later("renew the guest's time and identity") { machine in
+      // A guest that waits for space gets both when it continues.
+      if machine.record.state == .running, machine.diskNotice == nil { try await machine.announce() }
+    }
   }
 
   public func pause() async throws {
     try await enqueue { machine in
       guard machine.record.state == .running else { return }
+      try machine.requireSpace()
       try await machine.halt()
       machine.note { $0.state = .paused }
     }.value
@@ -168,11 +172,11 @@ extension Machine {
     guard let up else { return }
     let isAsked = record.state == .running && !record.isForeign
     // A guest that does not answer must not prevent it.
-    let (isFrozen, isSynced) = try await Thread.attempt(name: "machine") { [driver] in
+    let (isFrozen, isSynced) = try await Thread.attempt(name: "machine") {
       let isFrozen = isAsked && (try? up.control.order(.freeze(.init()), within: .seconds(10))) != nil
       let isSynced = isFrozen && (try? up.control.order(.sync(.init()), within: Machine.bootTime)) != nil
       if idleTime > .zero { usleep(UInt32(idleTime / .microseconds(1))) }
-      try driver.setPaused(true, up.jail.sockets)
+      try up.processors.setPaused(true)
       return (isFrozen, isSynced)
     }
     guard isAsked else { return }
@@ -202,7 +206,7 @@ extension Machine {
       fleet.changed(self, record)
       watch()
     }
-    try await Thread.attempt(name: "machine") { [driver] in try driver.setPaused(false, up.jail.sockets) }
+    try await Thread.attempt(name: "machine") { try up.processors.setPaused(false) }
     try await announce(isRestored: isRestored)
   }
 
@@ -277,14 +281,18 @@ extension Machine {
     try await enqueue { machine in
       guard machine.record.state != .stopped else { return }
       await machine.waitForBackup()
+      var loss: String?
       do {
         // Its memory has data that is not on its disk yet. One with volumes has written everything, and must not run
         // while it does not have them.
         if machine.record.state == .hibernated, !machine.record.keepsHypervisor { try await machine.restore() }
         try await machine.powerOff()
-      } catch { machine.warn("the guest did not power off, and is killed", error) }
+      } catch {
+        machine.warn("the guest did not power off, and is killed", error)
+        if machine.diskNotice != nil { loss = "it was stopped while the node's disk was full, without its last writes" }
+      }
       try await machine.tearDown()
-      try machine.noteStopped()
+      try machine.noteStopped(loss: loss)
     }.value
   }
 
@@ -292,15 +300,16 @@ extension Machine {
     guard let up else { return }
     watching.take()?.cancel()
     try await Thread.attempt(name: "machine") { [driver, record] in
-      try Machine.powerOff(record, driver, up.jail.sockets, up.control)
+      try Machine.powerOff(record, driver, up.jail.sockets, up.control, up.processors)
     }
   }
 
-  static func powerOff(_ record: Wire.Record, _ driver: any Hypervisor, _ sockets: Sockets, _ control: GuestControl)
-    throws
-  {
+  static func powerOff(
+    _ record: Wire.Record, _ driver: any Hypervisor, _ sockets: Sockets, _ control: GuestControl,
+    _ processors: Processors
+  ) throws {
     let grace = record.boot?.stopGraceMilliseconds.map { Duration.milliseconds($0) }
-    try driver.setPaused(false, sockets)
+    try processors.setPaused(false)
     if record.isForeign {
       try driver.pressPowerButton(sockets)
       for _ in 0..<Int((grace ?? stopGrace) / .milliseconds(20)) where sockets.isAlive() { usleep(20_000) }

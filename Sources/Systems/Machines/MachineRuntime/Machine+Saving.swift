@@ -14,6 +14,7 @@ extension Machine {
   public func hibernate() async throws {
     try await enqueue { machine in
       guard machine.record.isUp else { return }
+      try machine.requireSpace()
       let start = SystemClock.monotonic
       // Otherwise the guest cleans up after them when it wakes, while a request waits.
       if machine.record.isSandbox { await machine.endCalls() }
@@ -195,6 +196,7 @@ extension Machine {
       guard try machine.layout.shared.isEmpty, try machine.layout.lent.isEmpty else {
         throw MachineError("a machine with volumes, or with mounts, disks or a kernel of the node, has no snapshots")
       }
+      try machine.requireSpace()
       let result: Result<Snapshot, any Error>
       do {
         try await machine.save()

@@ -220,6 +220,7 @@ extension Machine {
     -> GuestSession
   {
     if record.containers[container]?.isPaused ?? record.isCellPaused { throw .paused(id) }
+    try requireSpace()
     let process = withWorkloadSocket(configuration)
     return try await ask { try await GuestSession(.start(.init(process, in: container)), $0) }
   }
@@ -242,7 +243,8 @@ extension Machine {
   public func readLog(process: String, in container: String = "", _ query: LogQuery) async throws(NodeError)
     -> any LogSource
   {
-    try await ask { try await GuestLog(process, in: container, query, $0) }
+    try requireSpace()
+    return try await ask { try await GuestLog(process, in: container, query, $0) }
   }
 
   public func attachConsole() throws(NodeError) -> some CommandSession {

@@ -17,9 +17,13 @@ public actor Machine {
   struct Up: Sendable {
     let jail: Jail
     let control: GuestControl
+    let processors: Processors
     var client: GRPCClient
     /// The guest's whole daemon is known to run.
     var hasDaemon = false
+    /// The hypervisor has paused the guest, because the node has no space for one of its writes.
+    var isWaitingForSpace = false
+    var isCheckingSpace = false
     var calls: Wire.GuestClient { Wire.GuestClient(client) }
   }
 
@@ -29,7 +33,7 @@ public actor Machine {
     public var time: Int64
     public var pid: Int32?
     public var addresses: [IPNetwork]
-    /// What is wrong with its ports or its network.
+    /// What is wrong with its ports, its network or the node's disk.
     public var notice: String?
   }
 
@@ -68,10 +72,10 @@ public actor Machine {
   }
 
   public func status() async -> Status {
-    let notice = up == nil ? nil : try? await node.status(cell: id).notice
+    let jailNotice = up == nil ? nil : try? await node.status(cell: id).notice
     return Status(
       record: record, time: SystemClock.monotonic, pid: up?.jail.pid,
-      addresses: up == nil ? [] : node.addresses(cell: id), notice: notice)
+      addresses: up == nil ? [] : node.addresses(cell: id), notice: diskNotice ?? jailNotice)
   }
 
   /// Runs operations one after the other, and to their end even if the caller is cancelled.
@@ -137,7 +141,8 @@ public actor Machine {
 
   func attach(_ jail: Jail) -> Up {
     let control = GuestControl(driver, jail.sockets)
-    let up = Up(jail: jail, control: control, client: control.client(on: fleet.loop))
+    let processors = Processors(driver, jail.sockets)
+    let up = Up(jail: jail, control: control, processors: processors, client: control.client(on: fleet.loop))
     self.up = up
     return up
   }

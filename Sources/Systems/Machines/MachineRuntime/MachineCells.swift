@@ -129,6 +129,7 @@ struct MachineCells: MachineHost {
     status.configuration = try record.cellConfiguration(of: container)
     if record.containers[container]?.isPaused ?? record.isCellPaused { status.phase = .paused }
     if !container.isEmpty { (status.ports, status.notice) = ([], nil) }
+    if let notice = await machine.diskNotice { status.notice = notice }
     status.processes = record.processes.filter { $1.container == container }.sorted { $0.key < $1.key }
       .compactMap(\.value.status)
     return status

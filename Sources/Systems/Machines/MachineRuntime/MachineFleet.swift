@@ -66,7 +66,11 @@ public final class MachineFleet: Sendable {
     let events = node.machineEvents()
     try await adopt()
     node.machines = MachineCells(fleet: self)
-    state.withLock { $0.tasks = [Task { await follow(events) }, Task { await keepUp() }] }
+    let tasks = [
+      Task { await follow(events) }, Task { await keepUp() }, Task { await superviseSpace(in: directory) },
+      Task { await superviseClock() },
+    ]
+    state.withLock { $0.tasks = tasks }
   }
 
   /// The complete folders. One that cannot be read may be of a later version, and is left alone.
@@ -259,12 +263,17 @@ public final class MachineFleet: Sendable {
                 (try? Files.text("/proc/\(found.jailPid)/task/\(found.jailPid)/children"))?.isEmpty == false
               }
               // One that does not answer is killed, and counts as lost.
-              if (try? Machine.powerOff(record, driver, sockets, GuestControl(driver, sockets))) != nil {
+              let control = GuestControl(driver, sockets)
+              if (try? Machine.powerOff(record, driver, sockets, control, Processors(driver, sockets))) != nil {
                 record.setStopped()
                 unlink(folder.memory)
               }
             }
-            try folder.write(record, isDurable: true)
+            // A full disk must not keep the node's other workloads from being ended.
+            do { try folder.write(record, isDurable: true) } catch {
+              Logger("machines").warning(
+                "cannot write the record", ["machine": .string(record.name), "error": .string("\(error)")])
+            }
           }
         }
       }
