@@ -71,9 +71,18 @@ public final class Database: @unchecked Sendable {
     let needed = 512 << 10
     var status = statvfs()
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-    guard statvfs(path, &status) == 0 || statvfs(parent, &status) == 0 else { return }
-    let free = (geteuid() == 0 ? status.f_bfree : status.f_bavail) * status.f_frsize
-    if free < needed { throw .noSpace("\(path) has \(free) bytes free; opening it needs \(needed)") }
+    guard let folder = [path, parent].first(where: { statvfs($0, &status) == 0 }) else { return }
+    let free = status.f_bavail * status.f_frsize
+    guard free < needed else { return }
+    // Root may use more blocks, but not all that are reported as free, since ext4 keeps some for itself.
+    var name = Array((folder + "/room.XXXXXX").utf8CString)
+    let probe = mkstemp(&name)
+    if probe >= 0 {
+      unlink(name)
+      defer { Glibc.close(probe) }
+      if posix_fallocate(probe, 0, off_t(needed)) == 0 { return }
+    }
+    throw .noSpace("\(path) has \(free) bytes free; opening it needs \(needed)")
   }
 
   deinit { close() }

@@ -172,9 +172,15 @@ enum Daemon {
     LogSystem.shared.flush()
   }
 
-  /// Stops workloads that an earlier daemon left running.
+  /// Stops workloads that an earlier daemon left running. If one system fails, the others still stop theirs.
   static func endWork(_ configuration: Configuration) async throws {
-    for service in configuration.services.reversed() { try await service.endWork(configuration.paths.services) }
+    let giveBack = FullDisk.borrowEarlierReserve(in: configuration.paths.state)
+    defer { giveBack() }
+    var firstError: (any Error)?
+    for service in configuration.services.reversed() {
+      do { try await service.endWork(configuration.paths.services) } catch { firstError = firstError ?? error }
+    }
+    if let firstError { throw firstError }
   }
 
   // MARK: Components

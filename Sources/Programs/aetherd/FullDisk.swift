@@ -25,6 +25,16 @@ enum FullDisk {
     }
   }
 
+  /// If the disk is full, releases the reserve that an earlier daemon has left.
+  ///
+  /// - Returns: A function that takes the space back.
+  static func borrowEarlierReserve(in state: String) -> () -> Void {
+    guard DiskSpace(at: state)?.isFull == true, Files.exists("\(state)/\(DiskReserve.fileName)"),
+      (try? DiskReserve.open(in: state)) != nil
+    else { return {} }
+    return DiskReserve.borrow(DiskReserve.bytesMax)
+  }
+
   /// Runs `open`. If the disk is full, the whole reserve is released for it, and workloads are frozen in the meantime
   /// so that they do not take the space.
   static func withReserve<Value>(_ configuration: Configuration, _ open: () async throws -> Value) async throws -> Value

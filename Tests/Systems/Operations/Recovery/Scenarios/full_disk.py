@@ -50,6 +50,33 @@ def on_ext4_with_every_kind(node):
 
 
 @scenario
+def work_ends_on_a_full_ext4(node):
+    """Ext4 reports blocks as free that not even root can use."""
+
+    def leave_work_on_a_full_disk():
+        node.start(agents={"spares": 0})
+        node.sh("aether run -d -- sleep 987654")
+        until(lambda: node.result("pgrep -fx 'sleep 987654'").returncode == 0)
+        node.kill()
+        node.sh("cat /dev/zero >state/filler || :; sync; cat /dev/zero >state/rest || :")
+
+    node.sh("truncate -s 400M disk; mkfs.ext4 -q -m 0 disk; mkdir state; mount -o loop disk state")
+    try:
+        leave_work_on_a_full_disk()
+        node.sh(f"aetherd end-work --root {node.root}")
+        node.sh("pgrep -fx 'sleep 987654'", status=1)
+
+        node.sh("rm state/filler")
+        leave_work_on_a_full_disk()
+        node.sh("rm state/reserve; sync; cat /dev/zero >state/more || :; sync; cat /dev/zero >>state/more || :")
+        node.refuses(f"aetherd end-work --root {node.root}", "bytes free")
+        node.sh("pgrep -fx 'sleep 987654'", status=1)
+    finally:
+        node.kill()
+        node.result(f"rm -f state/filler; aetherd end-work --root {node.root} || :; umount -l state")
+
+
+@scenario
 def on_tmpfs(node):
     node.sh("mkdir state; mount -t tmpfs -o size=256m,mode=755 none state")
     try:
