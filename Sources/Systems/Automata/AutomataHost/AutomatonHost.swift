@@ -66,6 +66,8 @@ public actor AutomatonHost {
   private var rounds: Task<Void, Never>?
   private let chores = WorkQueue<Never>()
   private var measuredAt: Int64 = 0
+  private static let snapshotRetryMilliseconds: Int64 = 5000
+  private var snapshotsRetriedAt: Int64 = 0
   private var halting: Task<Void, Never>?
   private var forwarding: (queue: AsyncStream<[Delivery]>.Continuation, task: Task<Void, Never>)?
   private var listeners: [Int: AsyncStream<HostReport>.Continuation] = [:]
@@ -113,6 +115,7 @@ public actor AutomatonHost {
 
   /// - Returns: when the next are due.
   private func doChores() async -> Duration {
+    if clock.now - snapshotsRetriedAt >= AutomatonHost.snapshotRetryMilliseconds { await retryFailedSnapshots() }
     await round(age: options.snapshotAge)
     var pause = AutomatonHost.restingInterval
     if clock.now - measuredAt >= 1000 {
@@ -126,6 +129,13 @@ public actor AutomatonHost {
       if let due = await shard.nextChore() { pause = min(pause, .milliseconds(max(0, due - clock.now))) }
     }
     return pause
+  }
+
+  /// Makes the snapshots that could not be written due again. An idle automaton would otherwise never be saved.
+  private func retryFailedSnapshots() async {
+    snapshotsRetriedAt = clock.now
+    guard let ids = files?.failedIDs, !ids.isEmpty else { return }
+    for shard in shards { await shard.markUnsaved(ids) }
   }
 
   /// Stops all ticks, writes the last snapshots, and puts outputs to their safe values, of which connections and readers
@@ -144,6 +154,7 @@ public actor AutomatonHost {
     forwarding?.queue.finish()
     await forwarding?.task.value
     // Snapshots come first, so that the next daemon continues as if the safe values had never been sent.
+    await retryFailedSnapshots()
     while await round(age: 0) > 0 {}
     for shard in shards { await forward(await shard.secure()) }
     var feeds: [TraceFeed] = []
@@ -266,6 +277,9 @@ public actor AutomatonHost {
   }
 
   public nonisolated func hasSnapshot(of id: String) -> Bool { files.map { Files.exists($0.path(id)) } ?? false }
+
+  /// Returns why the latest snapshot of an automaton could not be written, or `nil` if it was.
+  public nonisolated func snapshotFailure(of id: String) -> String? { files?.failure(of: id) }
 
   /// Where an automaton has its snapshot, and the folder of its traces.
   public nonisolated func paths(of id: String) -> (snapshot: String, traces: String)? {
@@ -522,10 +536,12 @@ public actor AutomatonHost {
         // Automata removed in the meantime must not reappear.
         let present = records.filter { specs[$0.id] != nil }
         written += records.count
-        let first = present.map(\.id).filter { !hasSnapshot(of: $0) }
+        let ids = present.map(\.id)
+        let withoutCurrentFile = Set(ids.filter { !hasSnapshot(of: $0) || files.failure(of: $0) != nil })
         await files.write(present)
-        // The control loop records that they have data.
-        for status in first.isEmpty ? [] : await statuses(of: first) {
+        // The control loop records that they have data, and whether it is up to date.
+        let reported = ids.filter { withoutCurrentFile.contains($0) || files.failure(of: $0) != nil }
+        for status in reported.isEmpty ? [] : await statuses(of: reported) {
           for listener in listeners.values { listener.yield(.changed(status)) }
         }
       }

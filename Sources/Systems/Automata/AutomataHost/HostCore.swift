@@ -414,6 +414,14 @@ final class HostCore {
     return records
   }
 
+  /// Makes the records of automata due although they have not changed. Unknown ids are ignored.
+  func markUnsaved(_ ids: [String], at now: Int64) {
+    for slot in ids.compactMap({ places[$0] }) where slots[slot]?.dirtySince == nil {
+      slots[slot]?.dirtySince = now
+      dirty.append((slot, now))
+    }
+  }
+
   /// Statuses of changed automata, oldest change first.
   func takeChanged(max count: Int) -> [AutomatonStatus] {
     var statuses: [AutomatonStatus] = []

@@ -228,6 +228,8 @@ actor Shard {
     core.takeRecords(max: count, age: age, at: clock.now)
   }
 
+  func markUnsaved(_ ids: [String]) { core.markUnsaved(ids, at: clock.now) }
+
   func takeChanged(max count: Int) -> [AutomatonStatus] { core.takeChanged(max: count) }
 
   /// Stops all ticks, so that the following snapshots are final.

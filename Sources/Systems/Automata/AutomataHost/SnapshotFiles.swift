@@ -1,3 +1,4 @@
+import Synchronization
 import System
 import Logging
 
@@ -8,6 +9,8 @@ final class SnapshotFiles: Sendable {
   private let directory: String
   private let queue = FileQueue("automata-snapshots")
   private let logger = Logger("automata")
+  /// The errors of the automata whose latest snapshot could not be written.
+  private let failures = Mutex<[String: String]>([:])
 
   init(_ directory: String) throws(SystemError) {
     self.directory = directory
@@ -15,6 +18,11 @@ final class SnapshotFiles: Sendable {
   }
 
   func path(_ id: String) -> String { "\(directory)/\(id).snapshot" }
+
+  var failedIDs: [String] { failures.withLock { Array($0.keys) } }
+
+  /// Returns why the latest snapshot of an automaton could not be written, or `nil` if it was.
+  func failure(of id: String) -> String? { failures.withLock { $0[id] } }
 
   /// `nil` if there is no readable snapshot.
   func read(_ id: String) async -> SnapshotRecord? {
@@ -44,8 +52,10 @@ final class SnapshotFiles: Sendable {
         do throws(SystemError) {
           // After a power failure, the snapshot before is as good.
           try Files.replace(path(id), with: bytes, mode: 0o600, durable: true, syncsDirectory: id == lastNew)
+          failures.withLock { $0[id] = nil }
         } catch {
-          logger.error("snapshot cannot be written", ["automaton": .string(id), "error": .init(error)])
+          let isFirst = failures.withLock { $0.updateValue("\(error)", forKey: id) == nil }
+          if isFirst { logger.error("snapshot cannot be written", ["automaton": .string(id), "error": .init(error)]) }
           isComplete = false
         }
       }
@@ -55,6 +65,7 @@ final class SnapshotFiles: Sendable {
 
   func remove(_ id: String) async {
     await queue.removing(id) { [self] in
+      failures.withLock { $0[id] = nil }
       do throws(SystemError) { try Files.removeTree(path(id)) } catch {
         logger.error("snapshot cannot be removed", ["automaton": .string(id), "error": .init(error)])
       }

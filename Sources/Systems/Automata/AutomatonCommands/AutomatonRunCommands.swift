@@ -62,7 +62,8 @@ enum AutomatonRunCommands {
     operands: [Operand("FILE", "automaton or system, or - for standard input", completion: .files)]
   ) { arguments in
     try RefusedInput.reporting {
-      try RunSession(arguments, try AutomatonDocuments(arguments.operand("FILE") ?? "-").subject()).run()
+      try RunSession(arguments, try AutomatonDocuments(arguments.operand("FILE") ?? "-").subjectNamingChangedValues())
+        .run()
     }
   }
 

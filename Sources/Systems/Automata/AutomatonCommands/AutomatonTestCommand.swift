@@ -38,7 +38,7 @@ enum AutomatonTestCommand {
           let subject = try AutomatonDocuments(
             automaton ?? file.automaton.map { TestOutcome.beside(path, $0) } ?? tested(by: path)
           )
-          .subject()
+          .subjectNamingChangedValues()
           for test in file.tests where arguments.value("only").map({ test.name.contains($0) }) ?? true {
             let outcome = try DiskFiles.reading { read throws(RefusedInput) in
               try TestOutcome(test, subject, path, read: read)
@@ -103,7 +103,7 @@ enum AutomatonTestCommand {
 
   /// Compares each run of a trace with a changed automaton, up to the first difference.
   static func compare(_ bytes: [UInt8], model: Automaton?, against path: String, asJSON: Bool) throws -> Int32 {
-    let subject = try AutomatonDocuments(path).subject()
+    let subject = try AutomatonDocuments(path).subjectNamingChangedValues()
     var count = 0
     var leftOut: Set<String> = []
     defer {

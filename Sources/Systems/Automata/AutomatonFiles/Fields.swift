@@ -222,7 +222,8 @@ struct Fields {
     }
     guard span <= Double(Int32.max) else {
       context.problems.warning(
-        .outOfRange, node.position, "\"\(key)\" is longer than 2147483647ms", fix: "2147483647ms is used instead")
+        .outOfRange, node.position, "\"\(key)\" is longer than 2147483647ms (24.8 days), which is used instead",
+        fix: "for a longer time, use a calendar timer, or count the firings of a shorter timer")
       return .max
     }
     return rounded(key, span, node.position)

@@ -75,6 +75,9 @@ struct AutomatonCore: WorkloadCore {
     if spec.isStopped { return Progress(phase: "Stopped", reason: "Stopped", message: "spec.stopped is set") }
     switch automaton.execution {
     case .running:
+      if let failure = automaton.snapshotFailure {
+        return Progress(phase: "Running", reason: "NotSaved", message: "its state cannot be saved: \(failure)")
+      }
       if let problem = automaton.linkProblems.first {
         return Progress(phase: "Running", reason: "ConnectionBroken", message: problem)
       }

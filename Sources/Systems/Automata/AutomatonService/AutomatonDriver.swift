@@ -28,7 +28,8 @@ public struct AutomatonDriver: Driver {
   public func perform(_ command: AutomatonCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     switch command {
     case .applyAutomaton(let id, let key, let spec):
-      if spec.hasState, await !host.hasState(of: id) {
+      // The status may not have recorded a recent first snapshot, so a damaged file is evidence of state too.
+      if spec.hasState || host.hasSnapshot(of: id), await !host.hasState(of: id) {
         let message =
           "its snapshot \(host.paths(of: id)?.snapshot ?? "") is missing or unreadable; put it back, or delete the automaton "
           + "and create it again to start from the initial state"

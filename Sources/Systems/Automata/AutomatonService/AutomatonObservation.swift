@@ -35,6 +35,8 @@ public struct AutomatonObservation: DataObservation, Equatable {
   /// Whether ticks are skipped because the automata of its owner exceed their share of CPU time.
   public var isSlowed: Bool
   var hasSnapshot = false
+  /// Why its latest snapshot could not be written.
+  var snapshotFailure: String?
 
   public init(
     workload: WorkloadID, fingerprint: Fingerprint, liveFingerprint: Fingerprint, execution: Execution,
@@ -80,6 +82,7 @@ extension AutomatonObservation {
   init(_ status: AutomatonStatus, on host: AutomatonHost) {
     self.init(status)
     hasSnapshot = host.hasSnapshot(of: status.id)
+    snapshotFailure = host.snapshotFailure(of: status.id)
   }
 
   init(_ status: AutomatonStatus) {

@@ -195,6 +195,66 @@ def a_system_gives_the_same_values_on_a_node(node):
     same(state(node, "game-dice")["startedAt"][-3:], "00Z")
 
 
+def waiting(time):
+    wait = {"from": "On", "internal": True, "type": "timed", "after": time}
+    machine = {"states": {"On": {}}, "transitions": {"wait": wait}}
+    return {"config": {"name": "a"}, "automata": machine, "variables": {"level": {"type": "int", "direction": "input"}}}
+
+
+@scenario
+def a_run_says_that_a_timer_is_too_long(node):
+    for time, is_too_long in [("720h", True), ("596h", False)]:
+        result = node.result("aether automaton run - --ticks 1", json.dumps(waiting(time)))
+        same((result.returncode, "(24.8 days), which is used instead" in result.stderr), (0, is_too_long))
+
+
+@scenario
+def a_snapshot_that_failed_is_written_later(node):
+    def reason():
+        return node.get("automaton a")["status"].get("reason")
+
+    def set_while_unwritable(level):
+        """Nothing can be written into the folder of snapshots while a file has its place."""
+        os.rename(folder, folder + ".away")
+        write(folder, "")
+        node.sh(f"aether automaton set a level={level}")
+        until(lambda: reason() == "NotSaved")
+        os.remove(folder)
+        os.rename(folder + ".away", folder)
+
+    folder = node.root + "/automata/snapshots"
+    node.start()
+    node.apply("Automaton", "a", source=waiting("1h"))
+    set_while_unwritable(5)
+    until(lambda: reason() is None)
+    node.kill()
+    node.start()
+    until(lambda: "level: 5" in node.result("aether automaton state a").stdout)
+    set_while_unwritable(6)
+    node.daemon.terminate()
+    node.daemon.wait(PATIENCE)
+    node.start()
+    until(lambda: "level: 6" in node.result("aether automaton state a").stdout)
+
+
+@scenario
+def a_damaged_first_snapshot_is_no_fresh_start(node):
+    node.start()
+    node.apply("Automaton", "a", source=waiting("1h"))
+    path = f"{node.root}/automata/snapshots/{node.get('automaton a')['metadata']['uid']}.snapshot"
+    node.sh("aether automaton set a level=7")
+    node.daemon.terminate()
+    node.daemon.wait(PATIENCE)
+    os.rename(path, node.folder + "/kept")
+    write(path, "")
+    node.start()
+    until(lambda: node.get("automaton a")["status"].get("reason") == "DataMissing")
+    node.kill()
+    os.rename(node.folder + "/kept", path)
+    node.start()
+    until(lambda: "level: 7" in node.result("aether automaton state a").stdout)
+
+
 @scenario
 def a_connection_that_drops_fractions_is_named(node):
     def automaton(name, kind, direction, **spec):
