@@ -19,6 +19,8 @@ public struct DeviceConnection: Sendable, Equatable {
   public var description: DataItem = .null
   /// What its last report of health named.
   public var problems: [String] = []
+  /// When it last enrolled, which it does again with new hardware or storage; `nil` if that is not known.
+  public var enrolledAt: Timestamp?
 
   public init(version: Int, transport: DeviceTransport, address: String, instance: UInt64, profile: String) {
     self.version = version

@@ -71,7 +71,7 @@ struct Fleet: Surroundings {
     var view = links.connection(of: device.key).map(DeviceView.init) ?? targets.view(of: device) ?? DeviceView()
     let opening = links.maintenance(of: device, from: now)
     view.opensAt = opening > now ? opening : nil
-    view.createdAt = device.metadata.createdAt
+    view.createdAt = view.createdAt ?? device.metadata.createdAt
     view.labels = device.metadata.labels
     view.approval = approvals.approval(of: device.key) ?? device.metadata.approval
     return view
@@ -90,6 +90,7 @@ extension DeviceView {
       previous: identity(firmware["previous"]), rejected: identity(firmware["rejected"]),
       reason: firmware["reason"].string ?? "", securityCounter: firmware["securityCounter"].integer ?? 0,
       problems: connection.problems)
+    createdAt = connection.enrolledAt
     board = connection.description["board"].string.map(Member.short)
     if firmware.members == nil {
       obstacle = connection.version == 1 ? "version 1 of the protocol has no updates" : "it accepts no updates"

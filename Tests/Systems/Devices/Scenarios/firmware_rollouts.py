@@ -265,5 +265,37 @@ def a_device_that_falls_back_after_the_rollout_is_not_updated(node):
     assert "it fell back" in members(fleet, "r", "?state=Reverted")[0]["message"]
 
 
+@scenario
+def a_device_with_new_storage_is_updated_again(node):
+    fleet = Fleet(node)
+    node.sh(
+        r"aether firmware keygen key.pem && printf '#!/bin/sh\nexit 0\n' >program"
+        " && aether firmware sign -k key.pem -r 1.1.0 -o fw.akfw program"
+    )
+    fleet.declare("pi", {"site": "a"}, settings={"ota.confirm": "100ms"})
+
+    def enrol(options):
+        server, token = fleet.servers["websocket"], fleet.token(name="pi")
+        node.sh(f"aether device enrol --once --state pi.device --server {server} --token {token} {options}")
+        return fleet.run("pi")
+
+    def is_updated():
+        is_running = fleet.status("pi")["firmware"]["version"] == "1.1.0"
+        return is_running and [each["state"] for each in members(fleet, "r")] == ["Updated"]
+
+    process = enrol("--trust key.pem.pub")
+    node.sh("aether rollout start fw.akfw --name r --label site=a --soak 0 --wait")
+    process.kill()
+    node.sh("rm -r pi.device")
+    process = enrol("--trust key.pem.pub")
+    until(is_updated)
+    same(status(fleet, "r")["devices"]["failed"], 0)
+    # A new key alone does not keep an abort from rolling it back.
+    process.kill()
+    enrol("")
+    node.sh("aether rollout abort r --wait")
+    same([each["state"] for each in members(fleet, "r")], ["Reverted"])
+
+
 if __name__ == "__main__":
     main()

@@ -62,6 +62,8 @@ struct Credential: Sendable, Equatable {
   /// `nil` until its enrolment is finished.
   var key: [UInt8]?
   var issuedAt: Timestamp?
+  /// When its last enrolment was finished. Unlike `issuedAt`, a rotation of the key does not change it.
+  var enrolledAt: Timestamp?
   /// Given to the device, and valid too. The first session with it makes it the only key.
   var next: [UInt8]?
   /// Who got `next` for a token: a digest of the id of its hardware, or else its instance.
@@ -86,6 +88,7 @@ struct Credential: Sendable, Equatable {
     next = stored["next"]?.stringValue.flatMap { try? Hex.decode($0) }
     (issuedAt, claimant) = (Timestamp(stored["issuedAt"].text), UInt64(stored["claimant"].text))
     (token, provisioned) = (stored["token"]?.stringValue, stored["provisioned"].words)
+    enrolledAt = Timestamp(stored["enrolledAt"].text)
     proof = stored["proof"].flatMap(LinkProof.init(stored:))
     nextProof = stored["nextProof"].flatMap(LinkProof.init(stored:))
   }
@@ -95,6 +98,7 @@ struct Credential: Sendable, Equatable {
       "key": key.map { .string(Hex.encode($0)) }, "next": next.map { .string(Hex.encode($0)) },
       "issuedAt": issuedAt.map { .string($0.description) }, "claimant": claimant.map { .string(String($0)) },
       "token": token.map(JSON.string), "proof": proof?.stored, "nextProof": nextProof?.stored,
+      "enrolledAt": enrolledAt.map { .string($0.description) },
     ])
   }
 }

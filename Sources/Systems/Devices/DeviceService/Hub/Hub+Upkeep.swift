@@ -169,6 +169,7 @@ extension Hub {
         // An enrolment replaces all that the device had before.
         $0.proof = nil
         $0.nextProof = nil
+        $0.enrolledAt = .now()
       }
       $0.key = key
       $0.issuedAt = .now()

@@ -167,6 +167,7 @@ extension Hub {
       version: 2, transport: peer.link.transport, address: peer.link.address, instance: instance,
       profile: String(decoding: (description["profile"].text ?? []).prefix(64), as: UTF8.self))
     connection.description = description
+    connection.enrolledAt = device.credential?.enrolledAt
     for case .report(.described, let changes, _) in peer.early {
       connection.description = Self.description(connection.description, with: changes)
     }

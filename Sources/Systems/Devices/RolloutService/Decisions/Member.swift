@@ -24,7 +24,7 @@ struct DeviceView: Sendable {
   var image = ""
   var version = ""
   var board: String?
-  /// When it was enrolled under its name.
+  /// When it was last enrolled under its name.
   var createdAt: Timestamp?
   var isOnTrial = false
   /// The identity of the image in its second slot.

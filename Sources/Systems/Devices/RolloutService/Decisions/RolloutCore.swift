@@ -139,6 +139,8 @@ struct RolloutCore: Sendable {
   {
     let (known, matches) = (member(device), spec.selector.matches(view.labels))
     if let known, known.state == .waiting || known.isUpdating || known.isBusy { return true }
+    // A device that enrols again and still runs the firmware remains updated, so that an abort rolls it back.
+    if let known, known.state == .updated, view.image == head.release.identity { return matches }
     // It is settled, unless another device has been enrolled under its name, or its labels have come back.
     if let known, view.createdAt ?? known.since <= known.since, known.note != Member.unmatched {
       return matches && known.isDecided && !(isWithdrawn && known.state == .reverted)
