@@ -27,7 +27,7 @@ final class Link: @unchecked Sendable {
       do {
         try await connect(to: server, by: ways)
       } catch WebSocketError.refused(status: 401) {
-        post(.closed(reason: "the server does not accept its certificate or token; it was replaced or revoked"))
+        post(.closed(reason: Self.reasonForStatus401(from: server, certificate: ways.certificate)))
       } catch {
         post(.closed(reason: "\(error)"))
       }
@@ -57,6 +57,21 @@ final class Link: @unchecked Sendable {
       (self.transmit, self.release) = (transmit, release)
       handler(.opened)
     }
+  }
+
+  /// Explains a response with status 401. The port for devices sends it only to a device that has presented a
+  /// credential, but the API's port sends it to every device.
+  private static func reasonForStatus401(from server: ServerAddress, certificate: CertificateFile?) -> String {
+    // A device with a certificate trusts only the port for devices.
+    if server.scheme == .secureWebsocket, (try? certificate?.certificates())?.isEmpty == false {
+      return "the server does not accept its certificate; it was replaced or revoked"
+    }
+    let setting = server.scheme == .secureWebsocket ? "devices.tls" : "devices.websocket"
+    let remedy = "devices connect to the address in the daemon's setting \(setting)"
+    guard String(decoding: server.path, as: UTF8.self).contains("token=") else {
+      return "port \(server.port) asks for a login, so it is probably the API's; \(remedy)"
+    }
+    return "its token was replaced or revoked, or port \(server.port) is the API's; \(remedy)"
   }
 
   private func connect(to server: ServerAddress, by ways: LinkWays) async throws {

@@ -280,6 +280,14 @@ def a_computer_with_mutual_tls_trusts_only_its_daemon(node):
 
 
 @scenario
+def the_port_of_the_api_is_not_taken_for_a_revocation(node):
+    token = start(node).token(name="pi")
+    server = f"wss://127.0.0.1:{node.port}"
+    enrol = f"aether device enrol --once --state pi --token {token} --server {server} --mutual-tls --timeout 5s"
+    node.refuses(enrol, "probably the API's; devices connect to the address in the daemon's setting devices.tls")
+
+
+@scenario
 def a_key_is_revoked(node):
     fleet = Fleet(node)
     fleet.linux("pump", "websocket")
