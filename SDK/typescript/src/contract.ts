@@ -1907,7 +1907,7 @@ export type WireSpec = {
       /** http:// or https://. */ url: string;
       /** Default: GET. */ method?: "GET" | "POST";
       /** Additional request headers. */ headers?: Record<string, string>;
-      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
+      /** A secret with token (Bearer), or username and password (Basic or Digest), or header and value; and with ca for a private CA. */ secret?: string;
     };
     /** Polls a Modbus device: by TCP with host, or by RTU with serial. */ modbus?: {
       /** Name or address. */ host?: string;
@@ -1917,6 +1917,7 @@ export type WireSpec = {
       /** Speed of the serial port. Default: 9600. */ baud?: number;
       /** Of the serial port. Default: none. */ parity?: "none" | "even" | "odd";
       /** Of the serial port. Default: 1. */ stopBits?: number;
+      /** Time between connecting and the first request, for devices that ignore requests at first. At most 10s. Default: 0s. */ connectDelay?: string | number;
       /** Unit identifier. Default: 1. */ unit?: number;
       /** The Modbus data table. */ table: "coil" | "discreteInput" | "holdingRegister" | "inputRegister";
       /** Zero-based address: register 40001 in a device manual is holdingRegister 0. */ address: number;
@@ -1958,7 +1959,7 @@ export type WireSpec = {
       /** http:// or https://; {value} in path or query stands for the value. */ url: string;
       /** Default: POST. The value is the body, except with GET. */ method?: "GET" | "POST" | "PUT" | "PATCH";
       /** Additional request headers. */ headers?: Record<string, string>;
-      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
+      /** A secret with token (Bearer), or username and password (Basic or Digest), or header and value; and with ca for a private CA. */ secret?: string;
     };
     /** Writes to a Modbus device: by TCP with host, or by RTU with serial. */ modbus?: {
       /** Name or address. */ host?: string;
@@ -1968,6 +1969,7 @@ export type WireSpec = {
       /** Speed of the serial port. Default: 9600. */ baud?: number;
       /** Of the serial port. Default: none. */ parity?: "none" | "even" | "odd";
       /** Of the serial port. Default: 1. */ stopBits?: number;
+      /** Time between connecting and the first request, for devices that ignore requests at first. At most 10s. Default: 0s. */ connectDelay?: string | number;
       /** Unit identifier. Default: 1. */ unit?: number;
       /** The Modbus data table. */ table: "coil" | "holdingRegister";
       /** Uses function 15 or 16 for a single coil or register too, for devices that lack 5 and 6. */ writeMultiple?: boolean;

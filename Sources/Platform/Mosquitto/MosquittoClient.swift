@@ -185,6 +185,7 @@ public final class MosquittoClient: @unchecked Sendable {
         reason = SystemClock.monotonic > connectsUntil ? "no answer" : socketFailure
       }
       reason = reason ?? refusal.withLock { $0.take() }
+      if reason == nil, code == MOSQ_ERR_TLS.code { reason = handshakeFailure }
       if reason == nil, code == MOSQ_ERR_ERRNO.code { reason = String(cString: strerror(errno)) }
       connected.store(false, ordering: .releasing)
       if stopping.load(ordering: .acquiring) { break }
@@ -235,6 +236,13 @@ public final class MosquittoClient: @unchecked Sendable {
     return options.security == .plain
       ? mosquitto_connect_async(handle, options.host, Int32(options.port), keepAlive)
       : mosquitto_connect(handle, options.host, Int32(options.port), keepAlive)
+  }
+
+  /// Names the usual causes of a failed TLS handshake, because libmosquitto's result code does not tell them apart.
+  private var handshakeFailure: String {
+    let authority = options.security == .tls ? "a CA that this host trusts, unless you give its CA" : "the given CA"
+    return "the TLS handshake failed; the port must use TLS, and the broker's certificate must name \(options.host), "
+      + "be valid now, and be signed by \(authority)"
   }
 
   /// The error of a socket that cannot connect.

@@ -70,11 +70,15 @@ public struct Conversion: Sendable, Equatable {
     }
     var bytes = message.starts(with: [0xEF, 0xBB, 0xBF]) ? message.dropFirst(3) : message[...]
     while bytes.last == 10 || bytes.last == 13 { bytes.removeLast() }
-    guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
-      throw Misfit("a message of \(message.count) bytes is not text in UTF-8")
-    }
+    let isUTF8 = String(validating: bytes, as: UTF8.self) != nil
+    let notText = Misfit("a message of \(message.count) bytes is not text in UTF-8")
+    // Other encodings, such as a degree sign in Latin-1, matter only if they are in the value itself.
+    guard !bytes.contains(0), isUTF8 || !field.isEmpty else { throw notText }
+    let text = String(decoding: bytes, as: UTF8.self)
     guard !field.isEmpty else { return .string(text) }
-    guard let whole = try? JSON.parse(text) else { throw Misfit(.string(text), "is not JSON") }
+    guard let whole = (try? JSON.parse(text)) ?? (try? JSON.parse(Self.withNullForNonFiniteNumbers(text))) else {
+      throw isUTF8 ? Misfit(.string(text), "is not JSON") : notText
+    }
     var value = whole
     for name in field {
       let item = Int(name).flatMap { index in value.arrayValue.flatMap { $0.indices.contains(index) ? $0[index] : nil }
@@ -87,7 +91,35 @@ public struct Conversion: Sendable, Equatable {
       }
       value = inner
     }
+    guard isUTF8 || !(value.stringValue ?? value.text()).unicodeScalars.contains("\u{FFFD}") else { throw notText }
     return value
+  }
+
+  /// Replaces words such as `nan` and `-Infinity` outside strings. Firmware prints them for a broken sensor, which must
+  /// not hide the other readings in its message.
+  private static func withNullForNonFiniteNumbers(_ text: String) -> String {
+    let words: Set = ["nan", "-nan", "inf", "-inf", "infinity", "-infinity"]
+    var result: [UInt8] = []
+    var rest = Array(text.utf8)[...]
+    while let first = rest.first {
+      let token = rest.prefix(first == UInt8(ascii: "\"") ? lengthOfString(in: rest) : lengthOfWord(in: rest))
+      let isNonFinite = words.contains(String(decoding: token, as: UTF8.self).lowercased())
+      result += isNonFinite ? Array("null".utf8)[...] : token
+      rest = rest.dropFirst(token.count)
+    }
+    return String(decoding: result, as: UTF8.self)
+  }
+
+  /// The length of the JSON string at the start of the bytes, with its quotes.
+  private static func lengthOfString(in bytes: ArraySlice<UInt8>) -> Int {
+    var end = bytes.startIndex + 1
+    while end < bytes.endIndex, bytes[end] != UInt8(ascii: "\"") { end += bytes[end] == UInt8(ascii: "\\") ? 2 : 1 }
+    return end + 1 - bytes.startIndex
+  }
+
+  /// The length of the number or word at the start of the bytes, or 1 for a separator.
+  private static func lengthOfWord(in bytes: ArraySlice<UInt8>) -> Int {
+    max(1, bytes.prefix { !"{}[],:\" \t\r\n".utf8.contains($0) }.count)
   }
 
   /// The value for an input of this type.

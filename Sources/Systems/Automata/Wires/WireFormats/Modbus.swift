@@ -27,11 +27,15 @@ public struct ModbusPoint: Sendable, Equatable {
     case rtu(Serial)
   }
 
+  private static let connectDelayMax = Duration.seconds(10)
+
   public let place: Place
   public let unit: UInt8
   public let table: Table
   /// The address of the coil or the first register as it is in the frame, counted from 0.
   public let address: UInt16
+  /// How long the device needs after a connection is opened, before it answers requests.
+  public let connectDelay: Duration
   private let number: Number
   private let isLowWordFirst: Bool
   private let writesMultiple: Bool
@@ -47,23 +51,26 @@ public struct ModbusPoint: Sendable, Equatable {
     isLowWordFirst = fields.spec.wordOrder == .lowFirst
     writesMultiple = V1.Wire.Spec.To.Modbus(fields.spec.json).writeMultiple == true
     noReading = try Self.noReading(fields, as: number)
+    connectDelay = fields.spec.connectDelay ?? .zero
+    if connectDelay > Self.connectDelayMax { throw fields.invalid(.connectDelay, accepted: "at most 10s") }
     if isBit { try fields.refuse(.type, because: "for a single bit") }
     if isBit { try fields.refuse(.noReading, because: "for a single bit") }
     if count == 1 { try fields.refuse(.wordOrder, because: "without a type of 32 bits") }
     if count == 2, address == .max { throw fields.invalid(.address, accepted: "0 to 65534 for two registers") }
   }
 
-  /// Returns the bit patterns of the values in the field `noReading`. Manuals often give those of a signed type as
-  /// unsigned numbers, such as 0x8000 for -32768, so both forms are accepted.
+  /// Returns the bit patterns of the values in the field `noReading`. Manuals give either the number or the
+  /// contents of the registers, such as 0x8000 for -32768, so both forms are accepted. For `float32` a whole number can
+  /// be either, and stands for both.
   private static func noReading(_ fields: End<V1.Wire.Spec.From.Modbus>, as number: Number) throws(APIError) -> [UInt32]
   {
     var patterns: [UInt32] = []
     for value in fields.spec[.noReading]?.arrayValue ?? [] {
-      guard let amount = value.doubleValue, let bits = number.bits(of: amount) ?? number.unsigned.bits(of: amount)
-      else {
+      let meanings = [number, number.unsigned].compactMap { value.doubleValue.flatMap($0.bits) }
+      guard !meanings.isEmpty else {
         throw fields.invalid(.noReading, accepted: "values that fit \(number.rawValue), before scale and offset")
       }
-      patterns.append(bits)
+      patterns += meanings
     }
     return patterns
   }
@@ -104,10 +111,8 @@ public struct ModbusPoint: Sendable, Equatable {
   }
 
   private static func checkSerialUnit(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) {
-    // Nobody answers a broadcast.
-    guard (1...247).contains(fields.spec.unit ?? 1) else {
-      throw fields.invalid(.unit, accepted: "1 to 247 on a serial line")
-    }
+    // Nobody answers a broadcast. The standard reserves 248 to 255, but devices are sold with such addresses.
+    guard fields.spec.unit != 0 else { throw fields.invalid(.unit, accepted: "1 to 255 on a serial line") }
   }
 
   /// The host or the serial port.
@@ -194,8 +199,8 @@ public struct ModbusPoint: Sendable, Equatable {
 }
 
 extension ModbusPoint.Number {
-  /// The unsigned type of the same width, or the type itself if it is not a signed integer.
-  fileprivate var unsigned: Self { self == .int16 ? .uint16 : self == .int32 ? .uint32 : self }
+  /// The unsigned type of the same width.
+  fileprivate var unsigned: Self { self == .int16 || self == .uint16 ? .uint16 : .uint32 }
 
   /// Returns the contents of the registers for a number, or `nil` if it does not fit.
   fileprivate func bits(of amount: Double) -> UInt32? {

@@ -21,6 +21,7 @@ struct ModbusPeer: Peer {
       }
     connection = try attempt.surroundings.modbus.connection(
       to: destination, owner: attempt.wire.key.owner, on: attempt.surroundings.loop)
+    await connection.requireConnectDelay(point.connectDelay)
   }
 
   func receive(into wire: Wire) async throws {
@@ -112,6 +113,9 @@ private actor ModbusConnection {
   private let loop: EventLoop
   private var line: (any ModbusLine)?
   private var units: [UInt8: ModbusUnit] = [:]
+  /// The longest time that one of its wires wants between opening the line and the first request.
+  private var connectDelay = Duration.zero
+  private var openedAt = ContinuousClock.now
   private var isBusy = false
   private var waiting: [Waiter] = []
 
@@ -121,6 +125,8 @@ private actor ModbusConnection {
   }
 
   deinit { line?.close() }
+
+  func requireConnectDelay(_ delay: Duration) { connectDelay = max(connectDelay, delay) }
 
   /// Waits for the line, sends a request to a unit and returns the answer. It throws without sending while
   /// ``ModbusUnit`` holds back requests to a unit that has not answered.
@@ -144,6 +150,7 @@ private actor ModbusConnection {
     var start = ContinuousClock.now
     do {
       let line = try await openLine()
+      if .now < openedAt + connectDelay { try await Task.sleep(until: openedAt + connectDelay) }
       start = .now
       if destination.isRTU {
         unit.mayAnswerUntil = start + ModbusUnit.fullTimeout + .seconds(1)
@@ -183,6 +190,8 @@ private actor ModbusConnection {
     var message = "\(destination): unit \(unit) does not answer"
     if let serial = line as? ModbusSerialLine, serial.needsRead(before: request) {
       message += " the read before the first write; if it answers no reads, set writeMultiple"
+    } else if connectDelay == .zero, units.values.allSatisfy({ $0.latency == nil }) {
+      message += "; check the unit, or set connectDelay if the device ignores requests just after connecting"
     }
     return APIError(.unavailable, message)
   }
@@ -227,6 +236,7 @@ private actor ModbusConnection {
       case .rtu(let serial): try await ModbusSerialLine(serial, on: loop)
       }
     line = opened
+    openedAt = .now
     return opened
   }
 }

@@ -1,4 +1,5 @@
 import Bytes
+import Compression
 import Dialer
 import HTTPClient
 import JSON
@@ -14,6 +15,8 @@ struct WebPeer: Peer {
   private let base: String
   private var headers = HTTPClient.Headers()
   private var options = HTTPClient.Options(totalTimeout: WebPeer.timeout)
+  /// Set if the secret has a user name, for a server that asks for Digest instead of Basic authentication.
+  private var digest: DigestAuthentication?
 
   init(_ target: HTTPTarget, _ attempt: Attempt) async throws {
     self.target = target
@@ -25,7 +28,9 @@ struct WebPeer: Peer {
     if let token = attempt.text("token") {
       options.bearer = token
     } else if let user = attempt.text("username") {
-      headers.add("Authorization", "Basic " + Base64.encode(Array("\(user):\(attempt.text("password") ?? "")".utf8)))
+      let password = attempt.text("password") ?? ""
+      headers.add("Authorization", "Basic " + Base64.encode(Array("\(user):\(password)".utf8)))
+      digest = DigestAuthentication(user: user, password: password)
     } else if let name = attempt.text("header"), let value = attempt.text("value") {
       headers.add(name, value)
     } else if let name = target.secret, options.tls.authority == nil {
@@ -40,11 +45,33 @@ struct WebPeer: Peer {
 
   func receive(into wire: Wire) async throws {
     try await wire.poll {
-      let body = try await call(try target.path(value: ""), headers, .none).body
+      let response = try await call(try target.path(value: ""), headers, .none)
       do {
-        return try wire.spec.conversion.reading(of: try await body.collect(sizeMax: Conversion.messageBytesMax))
+        let body = try await response.body.collect(sizeMax: Conversion.messageBytesMax)
+        return try wire.spec.conversion.reading(of: Self.decoded(body, encoding: response.headers["Content-Encoding"]))
       } catch let error as HTTPClientError where error.kind == .responseTooLarge { throw Misfit(error.message) }
     }
+  }
+
+  /// Decompresses a body, which some servers compress without being asked. The result is cut off one byte beyond the
+  /// limit for messages, so that it is refused as too long.
+  private static func decoded(_ body: [UInt8], encoding: String?) throws -> [UInt8] {
+    guard let encoding = encoding?.lowercased(), ["gzip", "x-gzip", "deflate", "br", "zstd"].contains(encoding) else {
+      return body
+    }
+    guard encoding.hasSuffix("gzip") else {
+      throw Misfit("the response is compressed with \(encoding); accepted: gzip")
+    }
+    let decompressor = Decompressor(.gzip)
+    var message = [UInt8](repeating: 0, count: Conversion.messageBytesMax + 1)
+    let count = try? body.withUnsafeBytes { bytes in
+      var input = bytes
+      return try message.withUnsafeMutableBytes { try decompressor.decompress(&input, into: $0) }
+    }
+    guard let count, decompressor.isComplete || count == message.count else {
+      throw Misfit("the response is not valid gzip")
+    }
+    return Array(message.prefix(count))
   }
 
   func send(_ value: JSON) async throws {
@@ -65,11 +92,27 @@ struct WebPeer: Peer {
   private func call(
     _ path: String, _ headers: HTTPClient.Headers, _ body: HTTPClient.RequestBody
   ) async throws -> HTTPClient.Response {
-    let response = try await attempt.surroundings.http.send(
-      HTTPClient.Request(target.method, base + path, headers: headers, body: body, options: options))
+    var response = try await request(path, headers, body)
+    if response.status == 401, digest?.adopt(challengeIn: response.headers.all("WWW-Authenticate")) == true {
+      response = try await request(path, headers, body)
+    }
     guard response.isSuccess else {
       throw APIError(.unavailable, "\(target.origin.authority) responded with status \(response.status)")
     }
     return response
+  }
+
+  /// Sends one request, with Digest authentication if the server has asked for it before.
+  private func request(
+    _ path: String, _ headers: HTTPClient.Headers, _ body: HTTPClient.RequestBody
+  ) async throws -> HTTPClient.Response {
+    var request = HTTPClient.Request(target.method, base + path, headers: headers, body: body, options: options)
+    if let authorization = try digest?.authorization(method: target.method, path: path) {
+      request.headers = ["Authorization": authorization]
+      for field in headers where field.name.lowercased() != "authorization" {
+        request.headers.add(field.name, field.value)
+      }
+    }
+    return try await attempt.surroundings.http.send(request)
   }
 }

@@ -114,6 +114,7 @@ final class Wire: Sendable {
     let edits = await surroundings.ports.edits(of: address)
     let port = try await surroundings.ports.port(address)
     try spec.conversion.check(port.type)
+    try await checkIsNotToSensor(port)
     state.withLock { ($0.type, $0.hasSafeValue, $0.isDone) = (port.type, port.safe != nil, false) }
     var declared: Resource?
     var secret: [String: Secret] = [:]
@@ -184,9 +185,16 @@ final class Wire: Sendable {
     var beginning = input.beginning
     for await _ in edits {
       let now = try await current(input)
+      try await checkIsNotToSensor(now)
       if exchange(&beginning, with: now.beginning) != now.beginning { beginnings.update { $0 += 1 } }
     }
     try Task.checkCancellation()
+  }
+
+  /// Throws if the input was bound to a sensor after the wire was admitted.
+  private func checkIsNotToSensor(_ port: PortState) async throws {
+    guard spec.isInbound, port.isOnDevice else { return }
+    try spec.checkIsNotToSensor(of: try await surroundings.store.find(spec.automatonKey(owner: key.owner)))
   }
 
   /// Writes the value in a message to the input; one that does not fit is counted.

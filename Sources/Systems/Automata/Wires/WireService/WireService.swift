@@ -49,6 +49,17 @@ public struct WireService: Service {
     return resource
   }
 
+  /// Refuses a wire to an input that a sensor writes, unless the stored wire already leads there.
+  public func validate(_ resource: Resource, previous: Resource?, among batch: [ResourceKey: Resource]) async throws {
+    let storedTarget = previous.flatMap { V1.Wire.Spec($0.spec).to.automaton }
+    guard V1.Wire.Spec(resource.spec).to.automaton != storedTarget else { return }
+    let spec = try WireSpec(resource.spec)
+    let key = spec.automatonKey(owner: resource.key.owner)
+    var automaton = batch[key]
+    if automaton == nil { automaton = try await wires.surroundings.store.find(key) }
+    try spec.checkIsNotToSensor(of: automaton)
+  }
+
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     wires.surroundings.gateway.withLock { $0 = gateway }
     guard gateway.membership.node != nil else { return {} }

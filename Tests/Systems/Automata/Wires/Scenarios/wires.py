@@ -2,6 +2,8 @@
 
 import contextlib
 import glob
+import gzip
+import hashlib
 import http.client
 import http.server
 import json
@@ -13,6 +15,7 @@ import subprocess
 import sys
 import threading
 import time
+import urllib.request
 
 from lines import null_modem, terminal
 from node import (
@@ -149,8 +152,8 @@ def listening(node, command, port):
 
 
 class Web(http.server.ThreadingHTTPServer):
-    def __init__(self):
-        super().__init__(("127.0.0.1", free_port()), Handler)
+    def __init__(self, handler=None):
+        super().__init__(("127.0.0.1", free_port()), handler or Handler)
         self.url, self.calls, self.status = f"http://127.0.0.1:{self.server_port}", [], 200
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -196,6 +199,8 @@ def mqtt(node):
     air = local("air", at("air/+"), "a/temp", field="t")
     apply(node, air, phase="Retrying")
     says(node, "air", "message", "not authorised")
+    apply(node, local("air", at("air/+", f"mqtts://127.0.0.1:{secure}"), "a/temp"), phase="Retrying")
+    says(node, "air", "message", "be signed by a CA that this host trusts, unless you give its CA")
     node.sh("aether secret create broker --replace username=ada password=sesame ca=@ca.pem")
     words = {"on": "ON", "off": "OFF"}
     heater = at("heater", f"mqtts://127.0.0.1:{secure}", homeAssistant={"id": "heater", "deviceClass": "heat"})
@@ -610,7 +615,7 @@ def rtu_over_tcp_and_values_that_are_no_readings(node):
     source["variables"]["narrow"] = {"type": "float", "direction": "input"}
     node.apply("Automaton", "a", source=source, tick="10ms")
     for message, end in [
-        ("1 to 247", at(0, unit=0)),
+        ("1 to 255", at(0, unit=0)),
         ("values that fit int16", at(0, type="int16", noReading=[3276.7])),
         ("noReading has no effect for a single bit", at(0, "coil", noReading=[1])),
     ]:
@@ -741,6 +746,143 @@ def an_echo_or_a_late_answer_is_no_answer(node):
     has(node, count=111)
     node.sh("aether apply -f -", json.dumps(wire("nobody", "a/power", at(2, 0))))
     says(node, "nobody", "message", "unit 2 does not answer")
+
+
+class Inverter(socketserver.StreamRequestHandler):
+    """Modbus TCP that ignores requests in the first half second of a connection. It holds the lowest float32."""
+
+    def handle(self):
+        ready_at = time.monotonic() + 0.5
+        with contextlib.suppress(ConnectionResetError):
+            while len(head := self.rfile.read(7)) == 7:
+                request = self.rfile.read(head[5] - 1)
+                answer = b"\3\2\0\x15" if request[4] == 1 else b"\3\4\xff\x7f\xff\xff"
+                if time.monotonic() >= ready_at:
+                    self.wfile.write(head[:5] + bytes([len(answer) + 1, head[6]]) + answer)
+
+
+@scenario
+def modbus_devices_with_quirks(node):
+    inverter = socketserver.ThreadingTCPServer(("127.0.0.1", free_port()), Inverter)
+    inverter.daemon_threads = True
+    threading.Thread(target=inverter.serve_forever, daemon=True).start()
+
+    def at(**fields):
+        place = {"host": "127.0.0.1", "port": inverter.server_address[1]}
+        return {"modbus": place | {"table": "holdingRegister", "address": 0} | fields}
+
+    node.start()
+    automaton(node)
+    node.refuses("aether apply -f -", "at most 10s", json.dumps(local("x", at(connectDelay="1m"), "a/count")))
+    apply(node, local("early", at(), "a/count"), phase="Retrying")
+    says(node, "early", "message", "set connectDelay")
+    # The delay of one wire holds for all that share its connection.
+    apply(node, local("float", at(type="float32", connectDelay="2s", noReading=[0xFF7FFFFF]), "a/temp"))
+    has(node, count=21)
+    says(node, "float", "lastRefusal", "means that the device has no reading")
+    has(node, temp=0)
+
+    # Relay boards are sold with the address 255, which the standard reserves.
+    port = free_port()
+    write(node.folder + "/gateway.py", RTU_GATEWAY.replace("{7:", "{255:"))
+    listening(node, f"{sys.executable} gateway.py {port}", port)
+    relay = at(port=port, framing="rtu", unit=255, table="coil")
+    apply(node, local("relay", "a/heater", relay), local("back", relay, "a/door", every="100ms"))
+    put(node, on=True)
+    has(node, door=True)
+
+
+class Relay(http.server.BaseHTTPRequestHandler):
+    """Asks for the Digest algorithm that the path names, and replaces its nonce after every third request."""
+
+    def do_GET(self):
+        body = self.rfile.read(int(self.headers.get("content-length", 0))).decode()
+        algorithm = self.path.split("/")[1]
+        counts = self.server.calls.setdefault(algorithm, [])
+        nonce = f"n,{len(counts) // 3}"
+        given = urllib.request.parse_keqv_list(urllib.request.parse_http_list(self.headers["authorization"][7:]))
+
+        def digest(*parts):
+            return hashlib.new(algorithm.replace("-", "").lower(), ":".join(parts).encode()).hexdigest()
+
+        session = [nonce, given.get("nc", ""), given.get("cnonce", ""), "auth"]
+        expected = digest(digest("admin", "the relay", "p:ä"), *session, digest(self.command, self.path))
+        if (given.get("response"), given.get("opaque"), given.get("uri")) == (expected, "x", self.path):
+            counts.append((given["nc"], body))
+            self.send_response(200)
+        else:
+            self.send_response(401)
+            challenge = f'qop="auth,auth-int", realm="the relay", nonce="{nonce}", opaque="x", algorithm={algorithm}'
+            self.send_header("WWW-Authenticate", "Digest " + challenge)
+        self.end_headers()
+        self.wfile.write(b"7")
+
+    do_POST = do_GET
+
+    def parse_request(self):
+        """Basic authentication counts as a Digest without parameters."""
+        is_valid = super().parse_request()
+        if is_valid and not self.headers["authorization"].startswith("Digest "):
+            self.headers.replace_header("authorization", "Digest ")
+        return is_valid
+
+    def log_message(self, *_):
+        pass
+
+
+@scenario
+def http_with_digest_authentication(node):
+    web = Web(Relay)
+    web.calls = {}
+    node.start()
+    automaton(node)
+    node.sh("aether secret create relay username=admin password=wrong")
+    poll = local("poll", {"http": {"url": web.url + "/MD5/status?id=0", "secret": "relay"}}, "a/count", every="100ms")
+    apply(node, poll, phase="Retrying")
+    says(node, "poll", "message", "status 401")
+    node.sh("aether secret create relay --replace username=admin password=p:ä")
+    apply(node, poll, local("set", "a/heater", {"http": {"url": web.url + "/SHA-256/set", "secret": "relay"}}))
+    has(node, count=7)
+    put(node, on=True)
+    until(lambda: web.calls["SHA-256"][-1][1] == "true")
+    failures = status(node, "poll")["failures"]
+    seen = len(web.calls["MD5"])
+    until(lambda: len(web.calls["MD5"]) > seen + 6)
+    same(status(node, "poll")["failures"], failures)
+    assert ("00000003", "") in web.calls["MD5"]
+
+
+class Compressed(Handler):
+    def do_GET(self):
+        encoding, body = self.server.answer
+        self.send_response(200)
+        self.send_header("Content-Encoding", encoding)
+        self.end_headers()
+        self.wfile.write(body)
+
+
+@scenario
+def compressed_messages_and_broken_sensors(node):
+    message = b'{"dead": [nan, -Infinity,NaN], "note": "a \\" nan ", "temp": 21.5, "unit": "\xb0C", "last":inf}'
+    web = Web(Compressed)
+    web.answer = ("gzip", gzip.compress(message))
+    node.start()
+    automaton(node)
+    for name, field, port in [("temp", "temp", "temp"), ("note", "note", "note"), ("dead", "dead.0", "count")]:
+        apply(node, local(name, {"http": {"url": web.url}}, "a/" + port, field=field, every="100ms"))
+    has(node, temp=21.5, note='a " nan ', count=0)
+    says(node, "dead", "lastRefusal", "null is not a number")
+    apply(node, local("unit", {"http": {"url": web.url}}, "a/note", field="unit"))
+    says(node, "unit", "lastRefusal", "is not text in UTF-8")
+    for encoding, body, refusal in [
+        ("gzip", gzip.compress(message)[:-9], "not valid gzip"),
+        ("gzip", gzip.compress(b" " * 10_000_000), "longer than 65536 bytes"),
+        ("gzip", b"", "not valid gzip"),
+        ("br", message, "compressed with br"),
+        ("identity", b'{"temp": nan, "cut": "\\', "is not JSON"),
+    ]:
+        web.answer = (encoding, body)
+        says(node, "temp", "lastRefusal", refusal)
 
 
 @scenario
