@@ -24,7 +24,7 @@ public struct Migration: Sendable {
   }
 
   /// Whether every value of one type is a value of the other.
-  private static func widens(_ old: ValueType, to new: ValueType) -> Bool {
+  public static func widens(_ old: ValueType, to new: ValueType) -> Bool {
     old == new || (old == .int32 && new == .int64) || ((old == .int32 || old == .float32) && new == .float64)
   }
 }

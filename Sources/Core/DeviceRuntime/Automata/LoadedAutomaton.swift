@@ -342,7 +342,7 @@ final class LoadedAutomaton {
     for (index, variable) in engine.automaton.variables.enumerated()
     where includesInputs || variable.direction != .input {
       guard let before = old.automaton.variable(named: variable.name),
-        old.automaton.variables[before].type == variable.type,
+        Migration.widens(old.automaton.variables[before].type, to: variable.type),
         old.automaton.variables[before].direction == variable.direction
       else { continue }
       try? engine.apply(.keep(variable: index, old.ownValue(before)), at: time)

@@ -46,8 +46,9 @@ extension Placer {
       return
     }
     let oldValues = site.isVersion1 ? reported : instance.values
-    let values = model.variables.filter { $0.direction != .input }.compactMap { variable in
-      oldValues[variable.name.string].flatMap { $0.type == variable.type ? NamedValue(variable.name, $0) : nil }
+    let values = model.variables.filter { $0.direction != .input }.compactMap { variable -> NamedValue? in
+      guard let old = oldValues[variable.name.string], Migration.widens(old.type, to: variable.type) else { return nil }
+      return old.converted(to: variable.type).map { NamedValue(variable.name, $0) }
     }
     // This is set before the request, since the device may act on it even if its reply is lost.
     instance.mayNeedPause = true

@@ -388,6 +388,49 @@ def an_update_sets_no_counter_back(node):
 
 
 @scenario
+def an_update_keeps_variables_whose_type_becomes_wider(node):
+    def typed(level, count):
+        source = lamp()
+        source["variables"]["level"]["type"] = level
+        source["variables"]["count"] = {"type": count, "direction": "output"}
+        return source
+
+    fleet = Fleet(node)
+    fleet.linux("one", "websocket")
+    work = Work(fleet, "lamp", source=typed("int", "int"), device={"name": "one"})
+    for level, state in [(0, "off"), (9, "bright"), (3, "off")]:
+        work.wait()
+        until(lambda: work.status().get("phase") == "Running")
+        work.post("inputs", level=level)
+        work.wait(state=state)
+    work.reach("Running", source=typed("double", "int64"))
+    work.wait(state="off", inputs={"level": 3}, outputs={"lit": False, "count": 1})
+
+
+@scenario
+def no_wire_leads_to_an_input_that_a_sensor_writes(node):
+    fleet = Fleet(node)
+    node.spawn("aether device simulate --count 1 >>log 2>&1")
+    fleet.wait("sim-0")
+    sensor = [{"variable": "level", "sensor": "temperature"}]
+    spec = {"source": lamp(), "device": {"name": "sim-0"}}
+    automaton = {"kind": "Automaton", "metadata": {"name": "lamp"}, "spec": spec | {"io": sensor}}
+    ends = {"from": {"webhook": {}}, "to": {"automaton": "lamp/level"}}
+    wire = {"kind": "Wire", "metadata": {"name": "in"}, "spec": ends}
+    refusal = "spec.io binds to a sensor"
+    node.refuses("aether apply -f -", refusal, json.dumps([wire, automaton]))
+    work = Work(fleet, "lamp", **automaton["spec"])
+    node.refuses("aether apply -f -", refusal, json.dumps(wire))
+
+    # A total of pulses may be set. A wire whose input gets a sensor later says so, and can still be edited.
+    work.apply(io=[{"variable": "level", "pin": 3, "pulses": "total"}])
+    node.apply("Wire", "in", wait="Connected", **ends)
+    work.apply(io=sensor)
+    until(lambda: refusal in node.get("wire in")["status"].get("message", ""))
+    node.apply("Wire", "in", wait="Stopped", stopped=True, **ends)
+
+
+@scenario
 def an_update_repeats_no_transition(node):
     def ring(period):
         timed = {"mode": "after", "delay_ms": period}
