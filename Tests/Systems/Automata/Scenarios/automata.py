@@ -195,16 +195,16 @@ def a_system_gives_the_same_values_on_a_node(node):
     same(state(node, "game-dice")["startedAt"][-3:], "00Z")
 
 
-def waiting(time):
-    wait = {"from": "On", "internal": True, "type": "timed", "after": time}
+def waiting(delay):
+    wait = {"from": "On", "internal": True, "type": "timed", "after": delay}
     machine = {"states": {"On": {}}, "transitions": {"wait": wait}}
     return {"config": {"name": "a"}, "automata": machine, "variables": {"level": {"type": "int", "direction": "input"}}}
 
 
 @scenario
 def a_run_says_that_a_timer_is_too_long(node):
-    for time, is_too_long in [("720h", True), ("596h", False)]:
-        result = node.result("aether automaton run - --ticks 1", json.dumps(waiting(time)))
+    for delay, is_too_long in [("720h", True), ("596h", False)]:
+        result = node.result("aether automaton run - --ticks 1", json.dumps(waiting(delay)))
         same((result.returncode, "(24.8 days), which is used instead" in result.stderr), (0, is_too_long))
 
 
