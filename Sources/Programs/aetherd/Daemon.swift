@@ -127,8 +127,13 @@ enum Daemon {
     let group = try EventLoopGroup(count: 2)
     var ends: [@Sendable () async -> Void] = []
     for service in context.services { ends.append(try await service.serve(gateway, on: group)) }
+    let address = try configuration.listenAddress()
+    // The exit status makes systemd try again, since the address may belong to a VPN that is not up yet.
+    if let problem = Listener.problem(binding: address.with(port: 0)) {
+      throw APIError(.unavailable, "`listen` is \(address): \(problem)")
+    }
     let server = try HTTPServer.bind(
-      try configuration.listenAddress(), group: group, tls: try access.tls.context(access.tls.gateway),
+      address, group: group, tls: try access.tls.context(access.tls.gateway),
       configuration: gateway.serverConfiguration(), router: gateway.router())
     let control = try ControlSocket.bind(in: configuration.paths.runtime, group: group, gateway: gateway)
     gateway.setReady(true)

@@ -19,7 +19,10 @@ struct Doctor {
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])]
   ) { arguments in
-    let results = Doctor(configuration: try Configuration(arguments)).diagnoses
+    let watchdog = ProgramWatchdog()
+    try watchdog.start()
+    var results = Doctor(configuration: try Configuration(arguments)).diagnoses
+    results += watchdog.diagnoses
     printOut(arguments.value("output") == "json" ? JSON.array(results.map(\.json)).text() : Doctor.text(results))
     return results.contains { if case .failed = $0.verdict { true } else { false } } ? 1 : 0
   }

@@ -227,6 +227,22 @@ def a_program_that_does_not_work_is_reported_with_its_error(node):
 
 
 @scenario
+def a_program_that_hangs_is_killed_and_named(node):
+    copy = shutil.copy(shutil.which("nft"), node.folder)
+    script = f'case "$*" in *ruleset) sleep 600 & echo $! >{node.folder}/child; wait ;; *) exec {copy} "$@" ;; esac'
+    fails(doctor(node, "programs", replacing(node, "nft", script)), "list ruleset` did not finish within 30 s", "ps ")
+    until(lambda: not node.result("ps -o stat= -p $(cat child)").stdout.strip("Z\n"))
+
+
+@scenario
+def an_address_that_the_host_lacks_is_named_and_worth_another_start(node):
+    node.sh("ip link set lo up")
+    result = node.result(f"aetherd run --root {node.root} --listen 192.0.2.7:7443")
+    # systemd starts the daemon again after any status but 2 and 3.
+    assert result.returncode == 1 and "`listen` is 192.0.2.7:7443" in result.stderr, result
+
+
+@scenario
 def programs_older_than_the_manual_says_are_reported(node):
     section = read(PROJECT + "/docs/guides/install.md").partition("## Versions of other programs")[2]
     rows = re.findall(r"^\| `([\w-]+)`[^|]*\| (.+?) \| (.+?) \| (.+?) \|$", section.partition("\n## ")[0], re.MULTILINE)
