@@ -1,5 +1,6 @@
 import type { Resource } from "aether";
 import { client } from "./client";
+import { compareClocks } from "./clock";
 import { useFetch } from "./fetch";
 
 export type Verb = "get" | "apply" | "delete" | "logs" | "exec" | "control" | "send";
@@ -41,9 +42,15 @@ export const session = {
   rights: {} as Rights,
 };
 
+async function loadCaller(): Promise<{ name: string; owner: string; roles: string[] }> {
+  const response = await client.fetch("GET", "/v1/caller", { headers: { accept: "application/json" } });
+  compareClocks(response);
+  return response.json();
+}
+
 export async function loadSession(): Promise<void> {
   const [caller, kinds, { role }] = await Promise.all([
-    client.request<{ name: string; owner: string; roles: string[] }>("GET", "/v1/caller"),
+    loadCaller(),
     client.request<{ items: Kind[] }>("GET", "/v1/kinds"),
     client.request<{ role: string }>("GET", "/v1/cluster"),
   ]);

@@ -112,7 +112,7 @@ function Toasts() {
 
 function Failure({ error }: { error: unknown }) {
   // The names of the page's files change with the daemon's version.
-  const isOutdated = /dynamically imported|importing a module/i.test(errorText(error));
+  const isOutdated = /dynamically imported|importing a module/i.test(String(error));
   return (
     <Empty title="This page cannot be shown">
       <p role="alert">{isOutdated ? "The daemon was updated, or does not answer." : errorText(error)}</p>

@@ -1,3 +1,5 @@
+import { daemonTime } from "@/data/clock";
+
 const periods = {
   "5m": { minutes: 5, title: "5 minutes" },
   "1h": { minutes: 60, title: "hour" },
@@ -14,7 +16,7 @@ export function isPeriod(name: string | undefined): name is PeriodName {
 
 /** Returns the start of the period that ends now, in ISO format. */
 export function periodStart(name: PeriodName): string {
-  return new Date(Date.now() - periods[name].minutes * 60_000).toJSON();
+  return new Date(daemonTime() - periods[name].minutes * 60_000).toJSON();
 }
 
 /** A menu for choosing how far back a view reaches. */

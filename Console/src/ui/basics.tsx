@@ -1,5 +1,6 @@
 import { type ButtonHTMLAttributes, Fragment, type KeyboardEvent, type ReactNode } from "react";
 import type { Resource } from "aether";
+import { daemonTime } from "@/data/clock";
 import { Signal, useSignal } from "@/data/signal";
 import { phaseOf, type Tone, toneOf, useRepresentatives } from "@/data/status";
 import { duration, errorText, time } from "./format";
@@ -136,7 +137,7 @@ setInterval(() => document.hidden || now.set(Date.now()), 1000);
 export function Age({ of, suffix = "" }: { of: string | number | undefined; suffix?: string }) {
   useSignal(now);
   if (!of) return null;
-  const elapsed = Date.now() - new Date(of).getTime();
+  const elapsed = daemonTime() - new Date(of).getTime();
   const text = elapsed < -5000 ? `in ${duration(-elapsed)}` : duration(Math.max(1000, elapsed)) + suffix;
   return <time title={time(of)}>{text}</time>;
 }

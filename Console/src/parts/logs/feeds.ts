@@ -1,5 +1,6 @@
 import { ApiError, Client, Query } from "aether";
 import { linesMax, LogLine } from "./buffer";
+import { withStreamSlot } from "./streamSlots";
 
 export interface LogSource {
   name: string;
@@ -152,8 +153,14 @@ export function streamed(client: Client, source: LogSource, sourceOf = (process:
       clearTimeout(timer);
       timer = tellSoon();
     };
-    await reader.read(source, true, signal, { ...sink, add }).finally(() => clearTimeout(timer));
-    sink.tell({ phase: "ended" });
+    try {
+      const hasStreamed = await withStreamSlot(() => reader.read(source, true, signal, { ...sink, add }));
+      // While other tabs use all connections for streams, this log is polled.
+      if (!hasStreamed) await reader.read(source, false, signal, { ...sink, add });
+      sink.tell({ phase: hasStreamed ? "ended" : "live" });
+    } finally {
+      clearTimeout(timer);
+    }
   };
 }
 

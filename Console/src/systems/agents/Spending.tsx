@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { daemonTime } from "@/data/clock";
 import { useFetch } from "@/data/fetch";
 import { type Column, Empty, Figure, Loading, number, PageFrame, Problem, Section, Table, useCommand } from "@/ui";
 import { money } from "./agent";
@@ -24,7 +25,7 @@ const costScale = 1_000_000;
 
 /** Returns the current month in UTC and those before it, such as "2027-01". */
 function recentMonths(): string[] {
-  const now = new Date();
+  const now = new Date(daemonTime());
   return Array.from(
     { length: monthsOffered },
     (_, back) => new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - back)).toISOString().slice(0, 7),

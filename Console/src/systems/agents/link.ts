@@ -2,6 +2,7 @@
 
 import { ApiError } from "aether";
 import { client } from "@/data/client";
+import { daemonTime } from "@/data/clock";
 import { Signal } from "@/data/signal";
 import { converse, type Entry, entryOf, parseEntry, type Turn, turnsMax, word } from "./conversation";
 
@@ -81,7 +82,7 @@ export class ChatLink {
     this.socket?.send(messageOf(prompt));
     if (this.hasRecord) return;
     this.take(
-      entryOf({ type: "prompt", seq: this.seq + 1, time: Date.now(), request_id: prompt.request, prompt: prompt.text }),
+      entryOf({ type: "prompt", seq: this.seq + 1, time: daemonTime(), request_id: prompt.request, prompt: prompt.text }),
     );
   }
 

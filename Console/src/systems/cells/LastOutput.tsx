@@ -1,6 +1,7 @@
 import { useEffect, useState } from "react";
 import type { Resource, Schemas } from "aether";
 import { client } from "@/data/client";
+import { daemonTime } from "@/data/clock";
 import { hrefOf } from "@/data/route";
 import { can, routeOf } from "@/data/session";
 import { statusOf } from "@/data/status";
@@ -18,7 +19,7 @@ const isDown = (process: Resource) => ["BackOff", "Failed"].includes(statusOf(pr
 function hasJustCrashed(process: Resource): boolean {
   const { phase, restarts, lastExit } = statusOf<"processes">(process);
   if (!restarts || !lastExit || phase === "Stopped" || ["Stopped", "Completed"].includes(lastExit.reason)) return false;
-  return Date.now() - Date.parse(lastExit.finishedAt) < recentMilliseconds;
+  return daemonTime() - Date.parse(lastExit.finishedAt) < recentMilliseconds;
 }
 
 /** Returns the last lines of the run that has ended. */

@@ -1,5 +1,6 @@
 import { useState } from "react";
 import type { Schemas } from "aether";
+import { daemonTime } from "@/data/clock";
 import { useFetch } from "@/data/fetch";
 import { resourcePath } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
@@ -19,7 +20,7 @@ export default function Charts({ resource }: ResourceProps) {
   });
   useCommand(["device", "metrics", resource.metadata.name]);
   const items = data?.items ?? [];
-  const start = items.reduce((least, { points }) => Math.min(least, points[0][0]), Date.now());
+  const start = items.reduce((least, { points }) => Math.min(least, points[0][0]), daemonTime());
   return (
     <>
       <div className="toolbar">
@@ -39,7 +40,7 @@ export default function Charts({ resource }: ResourceProps) {
                   key={name}
                   label={name}
                   points={points as [number, number][]}
-                  range={[start, Date.now()]}
+                  range={[start, daemonTime()]}
                   format={source ? undefined : formats[name]}
                   base={!source && name.startsWith("heap") ? 1024 : 10}
                   stepped

@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import { ApiError, path } from "aether";
 import { client } from "@/data/client";
+import { daemonTime } from "@/data/clock";
 import { useFetch } from "@/data/fetch";
 import { session } from "@/data/session";
 import { Button, Dialog, Facts, Field, FormDialog, Problem, Section, time } from "@/ui";
@@ -16,7 +17,7 @@ interface Link {
 }
 
 function describeLink(expiresAt: string): string {
-  return `${new Date(expiresAt).getTime() > Date.now() ? "Valid until" : "Expired"} ${time(expiresAt)}`;
+  return `${new Date(expiresAt).getTime() > daemonTime() ? "Valid until" : "Expired"} ${time(expiresAt)}`;
 }
 
 /** `version` changes whenever the user has been loaded again. Without passwords in the settings, it shows nothing. */

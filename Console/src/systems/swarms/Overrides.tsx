@@ -1,5 +1,6 @@
 import { useEffect, useState } from "react";
 import type { Resource, Schemas } from "aether";
+import { daemonTime } from "@/data/clock";
 import { statusOf } from "@/data/status";
 import { Notice, time } from "@/ui";
 
@@ -18,7 +19,7 @@ export default function Overrides({ resources }: { resources: readonly Resource[
 
 /** Shows one override until it expires. The status still contains it until the swarm has recorded its end. */
 function Override({ swarm, override }: { swarm: string; override: Schemas["SwarmOverride"] }) {
-  const remainingMilliseconds = () => Date.parse(override.until) - Date.now();
+  const remainingMilliseconds = () => Date.parse(override.until) - daemonTime();
   const [hasExpired, setExpired] = useState(remainingMilliseconds() <= 0);
   useEffect(() => {
     const timer = setTimeout(() => setExpired(true), remainingMilliseconds());
