@@ -56,16 +56,18 @@ public struct APIClient: Sendable {
     self.context = context
   }
 
-  /// Created by the first request that needs it: commands start faster without it.
-  private func http() throws -> HTTPClient {
+  /// Returns the HTTP client with the context's CA and proxy. It is created at the first call, since commands start
+  /// faster without it.
+  public func http() throws -> HTTPClient {
     let authority = context.authority.map { context.authorityIsText ? HTTPClient.PEM.text($0) : .file($0) }
+    let proxy = try ClientProxy(for: context)
     return try transport.client.withLock { client in
       let made =
         try client
         ?? HTTPClient(
           options: HTTPClient.Options(
-            tls: HTTPClient.TLS(authority: authority), unixSocketPath: context.socketPath, connectTimeout: .seconds(10))
-        )
+            tls: HTTPClient.TLS(authority: authority), unixSocketPath: context.socketPath, connectTimeout: .seconds(10),
+            proxy: proxy?.url))
       client = made
       return made
     }
@@ -203,7 +205,8 @@ public struct APIClient: Sendable {
       if let path = context.socketPath, error.kind == .connectionFailed || error.kind == .connectionRefused {
         problem = access(path, F_OK) == 0 ? "cannot connect to the socket" : "the socket does not exist"
       }
-      return APIError(.unavailable, "\(server): \(problem); is aetherd running there?")
+      return APIError(
+        .unavailable, "\(server): \(problem); is aetherd running there?" + ClientProxy.advice(for: context))
     }
   }
 
@@ -214,11 +217,10 @@ public struct APIClient: Sendable {
       return token
     }
     let token = try await developmentToken(user: user)
-    var file = try ContextFile.load()
-    if var stored = file.contexts.first(where: { $0.name == context.name }) {
+    try ContextFile.update { file in
+      guard var stored = file.contexts.first(where: { $0.name == context.name }) else { return }
       stored.token = token
       file.put(stored)
-      try file.save()
     }
     return token
   }

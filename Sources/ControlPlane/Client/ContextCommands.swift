@@ -34,7 +34,7 @@ public enum ContextCommands {
       .value("timeout", nil, "TIME", "How long to wait for the daemon", default: "10s"),
     ]
   ) { arguments in
-    var file = try ContextFile.load()
+    let file = try ContextFile.load()
     let name = arguments.value("context") ?? "local"
     var context = Context(
       name: name, server: try APIClient.checked(arguments.value("server") ?? "https://127.0.0.1:7443"))
@@ -80,9 +80,10 @@ public enum ContextCommands {
     }
     if let user = context.developmentUser { context.token = try await APIClient(context).developmentToken(user: user) }
     _ = try await APIClient(context).call("GET", "/v1/version")
-    file.put(context)
-    file.current = name
-    try file.save()
+    try ContextFile.update { file in
+      file.put(context)
+      file.current = name
+    }
     try Output.write("context \(name): \(context.server)\(context.user.map { " as \($0)" } ?? "")\n")
     return 0
   }
@@ -141,19 +142,17 @@ public enum ContextCommands {
         "use", "Set the context that commands use by default",
         operands: [Operand("NAME", "context name", completion: .dynamic("contexts"))]
       ) { arguments in
-        var file = try ContextFile.load()
-        file.current = try file.require(arguments.operand("NAME")).name
-        try file.save()
+        try ContextFile.update { file in file.current = try file.require(arguments.operand("NAME")).name }
         return 0
       },
       Command(
         "delete", "Delete a context", operands: [Operand("NAME", "context name", completion: .dynamic("contexts"))]
       ) { arguments in
-        var file = try ContextFile.load()
-        let name = try file.require(arguments.operand("NAME")).name
-        file.contexts.removeAll { $0.name == name }
-        if file.current == name { file.current = nil }
-        try file.save()
+        try ContextFile.update { file in
+          let name = try file.require(arguments.operand("NAME")).name
+          file.contexts.removeAll { $0.name == name }
+          if file.current == name { file.current = nil }
+        }
         return 0
       },
       Command("path", "Print the path of the contexts file", options: [.json]) { arguments in
@@ -195,8 +194,22 @@ public enum Terminal {
       // Ctrl-C is read as a byte, so that the terminal mode is always restored.
       if count == 1, byte == 0x03 { throw APIError(.invalid, "cancelled") }
       guard count == 1, byte != 0x0A, byte != 0x0D, byte != 0x04 else { break }
-      bytes.append(byte)
+      edit(&bytes, with: byte)
     }
     return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// Adds a typed byte to the line, or erases from it as the terminal does in canonical mode.
+  private static func edit(_ line: inout [UInt8], with byte: UInt8) {
+    switch byte {
+    case 0x08, 0x7F:
+      // Backspace removes a whole UTF-8 sequence, whose later bytes start with the bits 10.
+      while let last = line.popLast(), last & 0xC0 == 0x80 {}
+    case 0x15:
+      // This is Ctrl-U.
+      line = []
+    default:
+      line.append(byte)
+    }
   }
 }

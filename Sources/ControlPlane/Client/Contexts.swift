@@ -52,7 +52,7 @@ public struct ContextFile: Sendable, Equatable {
 
   public static var path: String {
     if let path = getenv("AETHER_CONFIG") { return String(cString: path) }
-    return (getenv("HOME").map { String(cString: $0) } ?? ".") + "/.aether/config.yaml"
+    return (LocalDaemon.home ?? ".") + "/.aether/config.yaml"
   }
 
   public static func load() throws -> ContextFile {
@@ -85,7 +85,23 @@ public struct ContextFile: Sendable, Equatable {
     try reader.refuseUnknown()
   }
 
-  public func save() throws {
+  /// Reads the file, changes it and writes it back, while other commands wait for their turn.
+  ///
+  /// If the file is a symbolic link, as with dotfiles in a repository, its target is written.
+  public static func update(_ change: (inout ContextFile) throws -> Void) throws {
+    let target = Files.resolved(path)
+    let folder = File.folder(of: target)
+    try File.makePrivateFolder(folder)
+    // The lock is on the folder, because the file is replaced. On a file system without locks, the last writer wins.
+    let lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { if lock >= 0 { close(lock) } }
+    while flock(lock, LOCK_EX) != 0, errno == EINTR {}
+    var file = try load()
+    try change(&file)
+    try file.save(to: target)
+  }
+
+  private func save(to path: String) throws {
     let items = contexts.map { context -> JSON in
       var item: JSONObject = ["name": .string(context.name), "server": .string(context.server)]
       if let authority = context.authority { item["authority"] = .string(authority) }
@@ -95,7 +111,7 @@ public struct ContextFile: Sendable, Equatable {
       return .object(item)
     }
     let json: JSON = ["current": current.map { .string($0) } ?? .null, "contexts": .array(items)]
-    try File.writePrivately(Array(YAML.text(json).utf8), to: ContextFile.path)
+    try File.writePrivately(Array(YAML.text(json).utf8), to: path)
   }
 
   /// The context `name`, or the current one.
@@ -184,13 +200,32 @@ public enum File {
 
   /// Replaces a file atomically, readable by its owner only; creates its directory.
   public static func writePrivately(_ bytes: [UInt8], to path: String) throws(APIError) {
-    func failure(_ path: String) -> APIError { APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
-    if let slash = path.lastIndex(of: "/") {
-      let folder = String(path[..<slash])
-      guard folder.isEmpty || mkdir(folder, 0o700) == 0 || errno == EEXIST else { throw failure(folder) }
-    }
+    try makePrivateFolder(folder(of: path))
     do throws(SystemError) {
       try Files.replace(path, with: bytes, mode: 0o600, durable: true, suffix: ".\(getpid())")
     } catch { throw APIError(.invalid, error.description) }
+    try giveToSudoUser(path)
+  }
+
+  static func folder(of path: String) -> String {
+    guard let slash = path.lastIndex(of: "/") else { return "." }
+    return slash == path.startIndex ? "/" : String(path[..<slash])
+  }
+
+  /// Creates a directory that only its owner can open, unless it exists.
+  static func makePrivateFolder(_ path: String) throws(APIError) {
+    if mkdir(path, 0o700) == 0 { return try giveToSudoUser(path) }
+    guard errno == EEXIST else { throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))") }
+  }
+
+  /// Makes the user who ran sudo the owner of a new file in their own directory. With `sudo -E`, it would otherwise
+  /// belong to root, and none of their later commands could read it.
+  private static func giveToSudoUser(_ path: String) throws(APIError) {
+    guard geteuid() == 0, let user = getenv("SUDO_UID").flatMap({ uid_t(String(cString: $0)) }) else { return }
+    var parent = stat()
+    guard stat(folder(of: path), &parent) == 0, parent.st_uid == user else { return }
+    guard lchown(path, user, parent.st_gid) == 0 else {
+      throw APIError(.invalid, "\(path): \(String(cString: strerror(errno)))")
+    }
   }
 }

@@ -10,7 +10,11 @@ final class LocalConnection: Sendable {
   private static let shortRequestBytesMax = 4096
   /// How long the caller's own thread waits. Most responses come sooner, and starting a thread would delay them.
   private static let shortWaitMilliseconds: Int32 = 5
+  /// After this much silence, a second request finds out whether the daemon is working on the first, or is frozen.
+  private static let silenceMilliseconds: Int32 = 10_000
+  private static let probeSeconds: Int32 = 40
 
+  private let path: String
   private let socket: FileDescriptor
 
   init(_ path: String) throws(SystemError) {
@@ -22,6 +26,7 @@ final class LocalConnection: Sendable {
     withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
     let raw = Glibc.socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard raw >= 0 else { throw SystemError("socket", errno: errno) }
+    self.path = path
     socket = FileDescriptor(owning: raw)
     // The timeout limits the wait for room in the backlog of a daemon that accepts no connections.
     setSendTimeout(seconds: 10)
@@ -101,7 +106,10 @@ final class LocalConnection: Sendable {
     var unparsed = initialBytes
     while !message.isComplete {
       var bytes: [UInt8]? = unparsed
-      if unparsed.isEmpty { bytes = try read() }
+      if unparsed.isEmpty {
+        try waitWhileDaemonResponds()
+        bytes = try read()
+      }
       unparsed = []
       do throws(HTTP1Error) { try message.feed(bytes) } catch {
         guard bytes == nil else { throw HTTPClientError(.protocolViolation, "the response is not HTTP: \(error)") }
@@ -113,6 +121,33 @@ final class LocalConnection: Sendable {
       }
     }
     return (Int(message.response?.status.code ?? 0), body)
+  }
+
+  /// Blocks until the socket is readable. A request may take any time, as long as the daemon still answers others.
+  private func waitWhileDaemonResponds() throws(HTTPClientError) {
+    while !Self.waitForInput(on: [self], milliseconds: Self.silenceMilliseconds) {
+      // A daemon that is stopping takes no new connections, but still ends this one.
+      guard let probe = try? LocalConnection(path), let request = Self.message("GET", "/healthz", [:], nil) else {
+        continue
+      }
+      probe.send(request)
+      guard Self.waitForInput(on: [self, probe], milliseconds: Self.probeSeconds * 1000) else {
+        throw HTTPClientError(
+          .connectionLost,
+          "the daemon has answered nothing for \(Self.probeSeconds) s, and may still carry out the request later")
+      }
+    }
+  }
+
+  /// Returns false if none of the connections has become readable in time.
+  private static func waitForInput(on connections: [LocalConnection], milliseconds: Int32) -> Bool {
+    var polled = connections.map { pollfd(fd: $0.socket.raw, events: Int16(POLLIN), revents: 0) }
+    return withExtendedLifetime(connections) {
+      while true {
+        let count = poll(&polled, nfds_t(connections.count), milliseconds)
+        if count >= 0 || errno != EINTR { return count != 0 }
+      }
+    }
   }
 
   /// Returns the next bytes from the socket, or `nil` at the end of the stream.

@@ -16,8 +16,8 @@ public enum LocalDaemon {
   /// The default paths of daemon sockets: the user's own daemon, then the machine's.
   public static var sockets: [String] {
     let system = "/run/aether/aetherd.sock"
-    guard geteuid() != 0, let home = getenv("HOME") else { return [system] }
-    return [String(cString: home) + "/.local/share/aether/run/aetherd.sock", system]
+    guard geteuid() != 0, let home else { return [system] }
+    return [home + "/.local/share/aether/run/aetherd.sock", system]
   }
 
   public static func find(among paths: [String] = sockets) -> Socket {
@@ -73,9 +73,14 @@ public enum LocalDaemon {
 
   /// The certificate authority of a daemon on this machine.
   public static func authority() -> String {
-    let home = getenv("HOME").map { String(cString: $0) } ?? ""
+    let home = home ?? ""
     let candidates = ["/var/lib/aether/pki/bundle.pem", home + "/.local/share/aether/pki/bundle.pem"]
     return geteuid() == 0 ? candidates[0] : candidates.first { access($0, R_OK) == 0 } ?? candidates[1]
+  }
+
+  /// The account's home directory. systemd starts services and timers of root without `HOME`.
+  static var home: String? {
+    getenv("HOME").map { String(cString: $0) } ?? getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) }
   }
 
   public static var accountName: String {

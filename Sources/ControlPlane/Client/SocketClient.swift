@@ -20,11 +20,13 @@ public struct SocketClient: Sendable {
   /// - Throws: ``APIError``: the daemon's error if it rejects the request, `unavailable` if it cannot be reached.
   public func connect(_ path: String, subprotocol: String? = nil) async throws -> WebSocket {
     let (isSecure, host, port) = client.context.socketPath == nil ? try address() : (false, "localhost", 80)
-    let endpoint = client.context.socketPath.map { Endpoint.address(.unix($0)) } ?? .host(host, port: port)
+    var endpoint = client.context.socketPath.map { Endpoint.address(.unix($0)) } ?? .host(host, port: port)
     var options = ConnectOptions()
     if isSecure {
       var tls = TLSConfiguration()
       tls.alpn = ["http/1.1"]
+      // A reverse proxy in front of the daemon may lack TLS 1.3. Plain requests accept it too.
+      tls.minimumVersion = .tls12
       let authority = client.context.authority ?? Context.systemAuthorities
       tls.trustRoots = client.context.authorityIsText ? .text(Array(authority.utf8)) : .file(authority)
       options.tls = try TLSContext(client: tls)
@@ -37,9 +39,15 @@ public struct SocketClient: Sendable {
     // The daemon may have to wake what is asked for, for up to a minute.
     configuration.handshakeTimeout = .seconds(90)
     if let subprotocol { configuration.protocols = [subprotocol] }
+    if let proxy = try ClientProxy(for: client.context) {
+      options.adopt(try await proxy.tunnel(to: host, port: port, on: loop))
+      options.peerName = .host(host)
+      // The socket is connected already, and only the proxy may be able to resolve the name.
+      endpoint = .address(.loopback(port: port))
+    }
     do {
       return try await WebSocket.connect(
-        to: endpoint, host: host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)", target: path,
+        to: endpoint, host: host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)", target: pathPrefix + path,
         headers: headers, on: loop, options: options, configuration: configuration)
     } catch let error as WebSocketError {
       if case .refused = error {
@@ -68,6 +76,12 @@ public struct SocketClient: Sendable {
     while let message = try await socket.receive() { if case .text(let text) = message { try take(text) } }
     guard let end = socket.closeStatus, end.code != .normal, !end.reason.isEmpty else { return }
     throw APIError(end.code == .policyViolation ? .unauthenticated : .unavailable, end.reason)
+  }
+
+  /// The path in the server's URL, under which a reverse proxy serves the API.
+  private var pathPrefix: String {
+    guard client.context.socketPath == nil, let url = AbsoluteURL(client.context.server) else { return "" }
+    return (url.authority + url.path).split(separator: "/").dropFirst().map { "/" + $0 }.joined()
   }
 
   private func address() throws(APIError) -> (isSecure: Bool, host: String, port: UInt16) {

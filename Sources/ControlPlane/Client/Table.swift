@@ -12,7 +12,7 @@ public struct Table {
 
   public var text: String { text(hasTitles: true) }
 
-  var widths: [Int] { rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 } }
+  var widths: [Int] { rows[0].indices.map { column in rows.map { $0[column].terminalWidth }.max() ?? 0 } }
 
   /// - Parameter earlier: the widths of rows that were printed before, so that these line up with them.
   public func text(hasTitles: Bool, below earlier: [Int] = []) -> String {
@@ -20,7 +20,7 @@ public struct Table {
     let widths = earlier.count == columns ? zip(widths, earlier).map { max($0, $1) } : widths
     return rows.dropFirst(hasTitles ? 0 : 1).map { row in
       row.enumerated().map { column, cell in
-        column == columns - 1 ? cell : cell + String(repeating: " ", count: widths[column] - cell.count + 2)
+        column == columns - 1 ? cell : cell + String(repeating: " ", count: widths[column] - cell.terminalWidth + 2)
       }.joined() + "\n"
     }.joined()
   }

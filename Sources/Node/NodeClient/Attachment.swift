@@ -40,6 +40,9 @@ public struct Attachment {
     if hasTerminal, hasInput, isatty(STDIN_FILENO) != 1 {
       throw UsageError("-t needs a terminal on standard input", path: arguments.path)
     }
+    if arguments.flag("tty"), isatty(STDOUT_FILENO) != 1, isatty(STDERR_FILENO) == 1 {
+      Output.error("warning: -t changes line ends and mixes errors into the output, which damages dumps and archives")
+    }
     var query = query + ["stdin=\(hasInput)", "tty=\(hasTerminal)"]
     if hasTerminal, let size = TerminalSize.now(), size.ws_col > 0, size.ws_row > 0 {
       query += ["columns=\(size.ws_col)", "rows=\(size.ws_row)"]

@@ -228,10 +228,22 @@ public struct RunOptions {
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
       throw UsageError("--\(option) is \"\(file)\"; accepted: a file in UTF-8", path: arguments.path)
     }
-    return text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map {
+    let lines = text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map {
       String($0.drop { $0.isWhitespace || $0 == "\u{FEFF}" })
     }
     .filter { !$0.isEmpty && !$0.hasPrefix("#") }
+    for line in lines where hasUnclosedQuote(line) {
+      let name = line.prefix { $0 != "=" }
+      Output.error("warning: \(file): the quote of \(name) is not closed; in this file, a value ends with its line")
+    }
+    return lines
+  }
+
+  /// Whether a line `NAME=VALUE` looks like the start of a quoted value of several lines.
+  private static func hasUnclosedQuote(_ line: String) -> Bool {
+    let value = line.drop { $0 != "=" }.dropFirst()
+    guard let quote = value.first, quote == "\"" || quote == "'" else { return false }
+    return !value.dropFirst().contains(quote)
   }
 
   /// Parses a size into bytes. As in container engines, 512m, 512M and 512MB all mean 512Mi.

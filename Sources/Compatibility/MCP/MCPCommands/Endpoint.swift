@@ -16,11 +16,8 @@ struct Endpoint: Sendable {
 
   init(_ client: APIClient, isReadOnly: Bool) throws {
     let context = client.context
-    let authority = context.authority.map { context.authorityIsText ? HTTPClient.PEM.text($0) : .file($0) }
     self.client = client
-    http = try HTTPClient(
-      options: .init(tls: .init(authority: authority), unixSocketPath: context.socketPath, connectTimeout: .seconds(10))
-    )
+    http = try client.http()
     url = context.baseURL + (isReadOnly ? "/mcp?readOnly=true" : "/mcp")
   }
 

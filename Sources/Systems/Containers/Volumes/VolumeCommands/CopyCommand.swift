@@ -35,7 +35,8 @@ package enum CopyCommand {
       Place(arguments.operand("SOURCE") ?? ""), Place(arguments.operand("DESTINATION") ?? "")
     )
     guard let name = source.cell ?? destination.cell, source.cell == nil || destination.cell == nil else {
-      throw UsageError("exactly one of SOURCE and DESTINATION must be NAME:PATH", path: arguments.path)
+      let advice = source.cell == nil ? "" : "; start a local path that contains a colon with ./"
+      throw UsageError("exactly one of SOURCE and DESTINATION must be NAME:PATH" + advice, path: arguments.path)
     }
     if source.path.isEmpty || destination.path.isEmpty { throw UsageError("a PATH is empty", path: arguments.path) }
     let client = try APIClient(arguments)
