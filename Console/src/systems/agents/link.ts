@@ -82,7 +82,13 @@ export class ChatLink {
     this.socket?.send(messageOf(prompt));
     if (this.hasRecord) return;
     this.take(
-      entryOf({ type: "prompt", seq: this.seq + 1, time: daemonTime(), request_id: prompt.request, prompt: prompt.text }),
+      entryOf({
+        type: "prompt",
+        seq: this.seq + 1,
+        time: daemonTime(),
+        request_id: prompt.request,
+        prompt: prompt.text,
+      }),
     );
   }
 
