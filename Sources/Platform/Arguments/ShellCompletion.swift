@@ -11,8 +11,25 @@ extension Command {
     case .bash:
       """
       _\(name)_complete() {
-        local current="${COMP_WORDS[COMP_CWORD]}" candidates
-        candidates=$("${COMP_WORDS[0]}" __complete "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+        local current="${COMP_WORDS[COMP_CWORD]}" candidates word previous=
+        # An alias is no program, and its options may select what the names are taken from.
+        local words=("${COMP_WORDS[0]}")
+        [[ -z ${BASH_ALIASES[${COMP_WORDS[0]}]-} ]] || read -ra words <<<"${BASH_ALIASES[${COMP_WORDS[0]}]}"
+        # Bash splits words at = and :. They are joined again, except that --option=value becomes two words.
+        for word in "${COMP_WORDS[@]:1:COMP_CWORD}"; do
+          if [[ $word == = && $previous == --* ]]; then
+            words+=("")
+          elif [[ $word == [=:] || $previous == [=:] ]]; then
+            words[-1]+=$word
+          else
+            words+=("$word")
+          fi
+          previous=$word
+        done
+        # Bash replaces only what follows the last of those characters.
+        [[ $current != [=:] ]] || current=
+        local typed="${words[-1]}"
+        candidates=$("${words[0]}" __complete "${words[@]:1}" 2>/dev/null)
         case "$candidates" in
           :files) compopt -o default; COMPREPLY=() ;;
           :directories) compopt -o dirnames; COMPREPLY=() ;;
@@ -21,7 +38,8 @@ extension Command {
             local candidate
             COMPREPLY=()
             while IFS= read -r candidate; do
-              [[ -n $candidate && $candidate == "$current"* ]] && COMPREPLY+=("$(printf '%q' "$candidate")")
+              [[ -n $candidate && $candidate == "$typed"* ]] || continue
+              COMPREPLY+=("$(printf '%q' "$current${candidate#"$typed"}")")
             done <<<"$candidates"
             ;;
         esac

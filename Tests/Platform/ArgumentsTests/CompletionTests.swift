@@ -27,6 +27,15 @@ import Testing
       COMP_WORDS=(tool use "pl")
       _tool_complete
       printf '%s\\n' "${COMPREPLY[@]}"
+      alias t='tool --context prod'
+      tool() { [ "$*" = '__complete --context prod use al' ] && echo aliased; }
+      COMP_WORDS=(t use "al")
+      _tool_complete
+      printf '%s\\n' "${COMPREPLY[@]}"
+      tool() { [ "$*" = '__complete --server https://host:7443 use web:' ] && echo web:latest; }
+      COMP_WORDS=(tool --server = https : //host : 7443 use web :) COMP_CWORD=10
+      _tool_complete
+      printf '%s\\n' "${COMPREPLY[@]}"
       ls
       """
     let shell = Process()
@@ -40,7 +49,8 @@ import Testing
     shell.waitUntilExit()
     #expect(
       text.split(separator: "\n").map(String.init) == [
-        "plain", #"\$\(touch\ hit\)"#, #"\`touch\ hit\`"#, #"a\ b\;touch\ hit"#, #"\*"#, "plain", "candidates",
+        "plain", #"\$\(touch\ hit\)"#, #"\`touch\ hit\`"#, #"a\ b\;touch\ hit"#, #"\*"#, "plain", "aliased",
+        "latest", "candidates",
       ])
   }
 }
