@@ -1,6 +1,7 @@
 import Automata
 import AutomataHost
 import AutomataSchema
+import AutomatonFiles
 import Control
 import Gateway
 import HTTPServer
@@ -63,9 +64,11 @@ public struct AutomatonService: Service {
   public func warning(about resource: Resource, among batch: [ResourceKey: Resource]) async throws -> String? {
     guard resource.kind == V1.Automaton.kind else { return nil }
     let spec = try AutomatonSpec(resource.spec)
-    guard !spec.io.isEmpty || !spec.links.isEmpty else { return nil }
-    let model = try spec.automaton()
-    var warnings = spec.roundingWarning(for: model).map { [$0] } ?? []
+    let loaded = try spec.loaded()
+    let model = loaded.automaton
+    // These are values for which the automaton uses another, such as a timer that is too long.
+    var warnings = loaded.warnings.filter { $0.rule == .outOfRange }.prefix(3).map { "spec.source: \($0.description)" }
+    if let rounding = spec.roundingWarning(for: model) { warnings.append(rounding) }
     let integerInputs = model.variables.filter { $0.type == .int32 || $0.type == .int64 }.map(\.name)
     for link in spec.links where integerInputs.contains(link.input) {
       let key = ResourceKey(owner: resource.key.owner, kind: V1.Automaton.kind, name: link.source)

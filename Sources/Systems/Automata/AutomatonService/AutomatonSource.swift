@@ -41,7 +41,7 @@ extension AutomatonSpec {
     return nil
   }
 
-  private func loaded() throws(APIError) -> LoadedAutomaton {
+  func loaded() throws(APIError) -> LoadedAutomaton {
     var loaded: LoadedAutomaton
     do {
       loaded = try AutomatonFile.loadAny(source, file: sourceFile)

@@ -209,6 +209,15 @@ def a_run_says_that_a_timer_is_too_long(node):
 
 
 @scenario
+def the_daemon_says_that_a_timer_is_too_long(node):
+    node.start()
+    for delay, is_too_long in [("720h", True), ("596h", False)]:
+        manifest = {"kind": "Automaton", "metadata": {"name": "a"}, "spec": {"source": json.dumps(waiting(delay))}}
+        result = node.result("aether apply -f -", json.dumps(manifest))
+        same((result.returncode, "(24.8 days), which is used instead" in result.stderr), (0, is_too_long))
+
+
+@scenario
 def a_snapshot_that_failed_is_written_later(node):
     def reason():
         return node.get("automaton a")["status"].get("reason")
