@@ -25,6 +25,7 @@ paths:
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}
         - {name: files, in: query, schema: {type: boolean}, description: "Export the merged files instead of the layers"}
+        - {name: with, in: query, schema: {type: string}, description: "More images for the same archive, separated by commas"}
       tags: [images]
       summary: "Export an image as an archive"
       responses:

@@ -51,6 +51,25 @@ def every_list_can_show_all_owners(node):
 
 
 @scenario
+def several_images_in_one_archive(node):
+    node.start()
+    import_box(node)
+    for name in ["shop", "blog"]:
+        write(node.folder + "/files/Dockerfile", f"FROM box\nCOPY <<END /name\n{name}\nEND\n")
+        node.sh(f"aether build -q -t {name}:1 files")
+    node.sh("aether tag shop:1 shop:2; aether tag shop:1 shop:3; aether save -o all.tar shop:1 blog:1 shop:2 blog:1")
+    same(node.sh("tar -tf all.tar | sort | uniq -d"), "")
+    entries = json.loads(node.sh("tar -xOf all.tar manifest.json"))
+    same([len(entry["RepoTags"]) for entry in entries], [2, 1])
+    node.refuses("aether save -o none.tar shop:1 absent", "no image absent")
+    node.sh("aether rmi shop:1 shop:2 shop:3 blog:1; aether image import all.tar")
+    names = sorted(row.split()[0] for row in node.sh("aether images").splitlines()[1:])
+    same(names, ["blog:1", "box:latest", "shop:1", "shop:2"])
+    for name in ["shop", "blog"]:
+        same(node.sh(f"aether run --rm {name}:1 /bin/busybox cat /name"), name)
+
+
+@scenario
 def short_verbs_of_docker(node):
     node.start()
     import_box(node)

@@ -74,16 +74,20 @@ struct BuildRoutes: Sendable {
 
   /// Who may run commands in a cell can read the files of its image anyway.
   @Sendable private func export(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["files"])
+    try request.checkQuery(["files", "with"])
     try request.requireAccept("application/x-tar")
     let (name, owner) = (context.parameter("name"), try caller(context, to: .exec).user)
+    let others = request.query("with").flatMap { $0.split(separator: ",").map(String.init) }
+    if try request.queryFlag("files"), !others.isEmpty {
+      throw APIError.invalid("with", "is given together with files", accepted: "only one of them")
+    }
     let write: @Sendable (HTTPBodyWriter) async throws -> Void
     do {
       let workspace = try Workspace(in: service.images.store, owner: owner)
       if try request.queryFlag("files") {
         write = try RootArchive(name, in: workspace).write
       } else {
-        write = try await ImageArchive(name, in: workspace).write
+        write = try await ImageArchive([name] + others, in: workspace).write
       }
     } catch { throw APIError(building: error) }
     return HTTPResponse(headers: ["content-type": "application/x-tar"], body: .stream(length: nil, write))

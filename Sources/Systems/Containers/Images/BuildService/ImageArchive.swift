@@ -7,29 +7,55 @@ import Images
 import JSON
 import Synchronization
 
-/// An image as an archive that is both an OCI image layout and what `docker save` writes.
+/// Images as one archive that is both an OCI image layout and what `docker save` writes.
 ///
 /// The store keeps files, not archives. So layers are packed anew, once for their digests and once to send them, and
 /// those that came from elsewhere get other digests than they had.
 struct ImageArchive: Sendable {
-  private let workspace: Workspace
-  /// The lowest first.
-  private let layers: [(folder: String, digits: String, size: Int)]
-  private var documents: [(name: String, bytes: [UInt8])] = []
+  private typealias Layer = (folder: String, digits: String, size: Int)
 
-  init(_ name: String, in workspace: Workspace) async throws {
-    let image = try workspace.images.image(name, owner: workspace.owner)
-    let (configuration, names) = try workspace.keep(image)
+  private let workspace: Workspace
+  /// The layers of all images, each of them once.
+  private var layers: [Layer] = []
+  private var documents: [(name: String, bytes: [UInt8])] = []
+  /// The entries of `index.json` and of `manifest.json`.
+  private var ociEntries: [JSON] = []
+  private var dockerEntries: [JSON] = []
+
+  init(_ names: [String], in workspace: Workspace) async throws {
     self.workspace = workspace
-    layers = try await Cancellation.run { cancellation in
-      try names.reversed().map(workspace.files).map { folder in
-        let (digits, size) = try LayerArchive.measure(cancellation) { try Self.pack(folder, $0) }
-        return (folder, digits, size)
-      }
+    var images: [(image: StoredImage, tags: [String])] = []
+    for name in names {
+      let image = try workspace.images.image(name, owner: workspace.owner)
+      let asked = try? ImageReference(name)
+      let tags = asked.flatMap { image.names.contains($0.description) ? [$0.description] : nil } ?? image.names
+      let index = images.firstIndex { $0.image.digest == image.digest } ?? images.count
+      if index == images.count { images.append((image, [])) }
+      for tag in tags where !tag.contains("@") && !images[index].tags.contains(tag) { images[index].tags.append(tag) }
     }
-    let asked = try? ImageReference(name)
-    let tags = asked.flatMap { image.names.contains($0.description) ? [$0.description] : nil } ?? image.names
-    describe(ImageHistory(configuration, layers: names), tags: tags.filter { !$0.contains("@") })
+    for (image, tags) in images { try await add(image, tags: tags) }
+    // With a single entry in the index, tools read the archive without being told a name.
+    if names.count == 1 { ociEntries = Array(ociEntries.prefix(1)) }
+    let index: JSON = ["schemaVersion": 2, "manifests": .array(ociEntries)]
+    documents += [
+      ("index.json", index.bytes()), ("manifest.json", JSON.array(dockerEntries).bytes()),
+      ("oci-layout", Array(#"{"imageLayoutVersion":"1.0.0"}"#.utf8)),
+    ]
+  }
+
+  private mutating func add(_ image: StoredImage, tags: [String]) async throws {
+    let (configuration, names) = try workspace.keep(image)
+    var ownLayers: [Layer] = []
+    for folder in names.reversed().map(workspace.files) {
+      if !layers.contains(where: { $0.folder == folder }) {
+        let (digits, size) = try await Cancellation.run { cancellation in
+          try LayerArchive.measure(cancellation) { try Self.pack(folder, $0) }
+        }
+        layers.append((folder, digits, size))
+      }
+      ownLayers += layers.filter { $0.folder == folder }
+    }
+    describe(ImageHistory(configuration, layers: names), ownLayers, tags: tags)
   }
 
   static func pack(_ folder: String, _ archive: LayerArchive) throws {
@@ -38,7 +64,8 @@ struct ImageArchive: Sendable {
 
   private static func path(_ digits: String) -> String { "blobs/sha256/\(digits)" }
 
-  private mutating func describe(_ history: ImageHistory, tags: [String]) {
+  /// - Parameter layers: The layers of the image, the lowest first.
+  private mutating func describe(_ history: ImageHistory, _ layers: [Layer], tags: [String]) {
     func descriptor(_ type: String, _ digits: String, _ size: Int) -> JSON {
       [
         "mediaType": .string("application/vnd.oci.image.\(type)"), "digest": .string("sha256:\(digits)"),
@@ -48,7 +75,7 @@ struct ImageArchive: Sendable {
     func blob(_ type: String, _ json: JSON) -> (path: String, descriptor: JSON) {
       let bytes = json.bytes(.canonical)
       let digits = Hex.encode(Digest.sha256(bytes))
-      documents.append((Self.path(digits), bytes))
+      if !documents.contains(where: { $0.name == Self.path(digits) }) { documents.append((Self.path(digits), bytes)) }
       return (Self.path(digits), descriptor(type, digits, bytes.count))
     }
     let config = blob("config.v1+json", history.configuration(with: layers.map { "sha256:\($0.digits)" }))
@@ -58,18 +85,16 @@ struct ImageArchive: Sendable {
         "schemaVersion": 2, "mediaType": "application/vnd.oci.image.manifest.v1+json", "config": config.descriptor,
         "layers": .array(layers.map { descriptor("layer.v1.tar", $0.digits, $0.size) }),
       ])
-    let names: JSON? = tags.first.map {
-      ["io.containerd.image.name": .string($0), "org.opencontainers.image.ref.name": .string($0)]
+    if tags.isEmpty { ociEntries.append(manifest.descriptor) }
+    for tag in tags {
+      let names: JSON = ["io.containerd.image.name": .string(tag), "org.opencontainers.image.ref.name": .string(tag)]
+      ociEntries.append(manifest.descriptor.with(["annotations": names]))
     }
-    let index: JSON = ["schemaVersion": 2, "manifests": [manifest.descriptor.with(["annotations": names])]]
     let docker: JSON = [
       "Config": .string(config.path), "RepoTags": .array(tags.map { .string($0) }),
       "Layers": .array(layers.map { .string(Self.path($0.digits)) }),
     ]
-    documents += [
-      ("index.json", index.bytes()), ("manifest.json", JSON.array([docker]).bytes()),
-      ("oci-layout", Array(#"{"imageLayoutVersion":"1.0.0"}"#.utf8)),
-    ]
+    dockerEntries.append(docker)
   }
 
   func write(to body: HTTPBodyWriter) async throws {

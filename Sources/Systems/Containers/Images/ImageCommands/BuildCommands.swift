@@ -112,12 +112,15 @@ extension ImageCommands {
   }
 
   static let export = Command(
-    "export", "Save an image to an archive that docker, podman and skopeo can load", aliases: ["save"],
+    "export", "Save images to an archive that docker, podman and skopeo can load", aliases: ["save"],
     options: [.value("output", "o", "FILE", "Output file [default: standard output]", completion: .files)],
-    operands: [nameOperand]
+    operands: [
+      Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0", .atLeastOne, completion: .dynamic("images"))
+    ]
   ) { arguments in
+    let images = arguments.allOperands("IMAGE")
     try await ImageExport(.image, to: arguments.value("output") ?? "-", arguments)
-      .save(arguments.operand("IMAGE") ?? "", APIClient(arguments))
+      .save(images[0], with: Array(images.dropFirst()), APIClient(arguments))
     return 0
   }
 }

@@ -34,9 +34,12 @@ struct ImageExport {
   }
 
   /// Downloads an image from the daemon, and writes it to the destination.
-  func save(_ image: String, _ client: APIClient) async throws {
+  ///
+  /// - Parameter others: More images for the same archive. Only the form ``Form/image`` can have them.
+  func save(_ image: String, with others: [String] = [], _ client: APIClient) async throws {
+    let imageQuery = others.isEmpty ? "" : "?with=" + APIClient.segment(others.joined(separator: ","))
     let archive = try await client.open(
-      "GET", "/v1/images/\(APIClient.segment(image))/archive" + (form == .image ? "" : "?files=true"),
+      "GET", "/v1/images/\(APIClient.segment(image))/archive" + (form == .image ? imageQuery : "?files=true"),
       headers: ["accept": "application/x-tar"]
     ).body
     guard let path else { return try await Output.write(archive, nil) }
