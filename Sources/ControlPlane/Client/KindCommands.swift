@@ -18,7 +18,7 @@ public enum KindCommands {
   }
 
   public static func delete(_ plural: String, aliases: [String] = []) -> Command {
-    let general = ResourceCommands.delete([])
+    let general = ResourceCommands.delete([], keepsUsed: true)
     return Command(
       "delete", "Delete \(plural)", aliases: aliases + ["rm"],
       options: general.options.filter { !fileOptions.contains($0.name) }, operands: [namesOperand(plural)]

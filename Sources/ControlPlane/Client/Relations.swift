@@ -10,6 +10,21 @@ extension APIClient {
       return nil
     }
   }
+
+  /// Describes a user of a resource that is not being deleted itself, or returns `nil` if there is none.
+  func remainingUser(of kind: KindDescription, _ name: String) async throws -> String? {
+    guard let relations = try await relations(of: kind, name) else { return nil }
+    for user in relations.usedBy {
+      let userKind = try await self.kind(user.kind.lowercased())
+      do {
+        let resource = V1.Resource(try await call("GET", userKind.path(user.name)))
+        if resource.metadata.deletedAt == nil { return "\(userKind.singular) \(user.name)" }
+      } catch let error as APIError where error.code == .notFound {
+        continue
+      }
+    }
+    return relations.hiddenUsers > 0 ? "a resource that you may not read" : nil
+  }
 }
 
 extension V1.Relations {

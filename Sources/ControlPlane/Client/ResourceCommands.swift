@@ -49,7 +49,9 @@ public enum ResourceCommands {
     return 0
   }
 
-  public static func delete(_ readers: [any ManifestReader]) -> Command {
+  /// - Parameter keepsUsed: Whether a volume or network that is in use is left alone, unless `--no-wait` is given.
+  ///   Otherwise it is deleted when its last user goes, which cannot be taken back.
+  public static func delete(_ readers: [any ManifestReader], keepsUsed: Bool = false) -> Command {
     Command(
       "delete", "Delete resources and the resources inside them", aliases: ["rm"],
       discussion: """
@@ -102,6 +104,8 @@ public enum ResourceCommands {
         }
         targets.removeAll { $0.kind.holdsData }
       }
+      let wantedCount = targets.count
+      if keepsUsed, !arguments.flag("no-wait") { targets = try await withoutUsed(targets, client) }
       var waiting: [(kind: KindDescription, name: String, uid: String, users: String?)] = []
       // Missing resources do not prevent deleting the others.
       var missing: APIError?
@@ -148,8 +152,26 @@ public enum ResourceCommands {
         try Output.write("\(kind.singular) \(name) deleted\n")
       }
       if let missing { throw missing }
+      guard targets.count == wantedCount else {
+        throw APIError(.failedPrecondition, "delete the users first, or add --no-wait to delete it when they are gone")
+      }
       return 0
     }
+  }
+
+  /// Returns the targets without the volumes and networks that are in use, and prints an error for each of those.
+  private static func withoutUsed(_ targets: [(kind: KindDescription, name: String)], _ client: APIClient) async throws
+    -> [(kind: KindDescription, name: String)]
+  {
+    var unused: [(kind: KindDescription, name: String)] = []
+    for (kind, name) in targets {
+      if kindsKeptWhileInUse.contains(kind.kind), let user = try await client.remainingUser(of: kind, name) {
+        Output.error("\(kind.singular) \(name) was not deleted: it is used by \(user)")
+      } else {
+        unused.append((kind, name))
+      }
+    }
+    return unused
   }
 
   /// An unset shell variable must not widen a deletion.
