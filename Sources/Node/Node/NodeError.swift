@@ -1,5 +1,6 @@
 import System
 import CLinux
+import Glibc
 import Linux
 
 /// Why a node command failed. A failed command leaves nothing behind.
@@ -72,6 +73,12 @@ extension NodeError: CustomStringConvertible {
     case .stillRunning(let id): "\(id) is still running"
     case .paused: "the cell is paused; resume it first (spec.paused: false)"
     case .unavailable(let feature, let reason): "\(feature) is not available: \(reason)"
+    case .failed("mount", let subject, EISDIR):
+      "mount \(subject): Is a directory; a file can be mounted only on a file"
+    case .failed("mount", let subject, ENOTDIR):
+      "mount \(subject): Not a directory; a directory cannot be mounted on a file, and nothing below one"
+    case .failed("mount", let subject, EROFS):
+      "mount \(subject): Read-only file system; create the mount point in the read-only directory that contains it"
     case .failed(let step, let subject, let errno):
       subject.isEmpty
         ? "\(step): \(SystemError.message(errno: errno))" : "\(step) \(subject): \(SystemError.message(errno: errno))"

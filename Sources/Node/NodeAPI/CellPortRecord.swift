@@ -56,7 +56,8 @@ public struct CellPortRecord: Sendable {
 extension PortHolder {
   /// Reveals nothing about another owner's work except that it exists.
   public func message(to owner: String) -> String {
-    let place = "\(port.address) port \(port.port)/\(port.transport.rawValue)"
+    let address = ["::", "0.0.0.0"].contains(port.address) ? "" : " of \(port.address)"
+    let place = "port \(port.port)/\(port.transport.rawValue)\(address)"
     guard let key, key.owner.isExactly(owner) else {
       return "\(place) belongs to another owner's cell, which declared it earlier; choose another spec.ports.hostPort"
     }

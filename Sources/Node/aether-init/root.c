@@ -476,6 +476,11 @@ static int do_mount(int root, const struct ai_mount *mount, int stage, int secre
   }
   if (target < 0) target = open_target(root, mount->target, create, is_file);
   if (target >= 0) result = attach(tree, target);
+  // The kernel reports a file on a directory, and a directory on a file, only as an invalid argument.
+  struct stat below;
+  if (target >= 0 && result && errno == EINVAL && !fstat(tree, &status) && !fstat(target, &below) &&
+      S_ISDIR(status.st_mode) != S_ISDIR(below.st_mode))
+    errno = S_ISDIR(below.st_mode) ? EISDIR : ENOTDIR;
 end:;
   int error = errno;
   if (tree >= 0) close(tree);
