@@ -252,7 +252,7 @@ struct UpdateChecks: Sendable {
   /// Returns the paths of the node that a revision adds as mounts.
   private static func pathsToFind(of cells: [Typed<V1.Cell>], beside present: [Typed<V1.Cell>]) -> [String] {
     // A link could otherwise tell a user what exists outside the directories that they may mount.
-    guard cells.allSatisfy({ $0.metadata.pathLimit == nil }) else { return [] }
+    guard cells.allSatisfy({ [nil, .everything].contains($0.metadata.pathLimit) }) else { return [] }
     let mounted = present.flatMap(\.spec.mounts).compactMap(\.source)
     return Set(cells.flatMap(\.spec.mounts).compactMap(\.source)).subtracting(mounted).sorted()
   }
