@@ -86,16 +86,26 @@ struct Preparation: Sendable {
     return checked
   }
 
+  /// Returns whether the last component of a path has an extension, other than that of directories such as `conf.d`.
+  private static func looksLikeFile(_ path: String) -> Bool {
+    path.split(separator: "/").last?.dropFirst().contains(".") == true && !path.hasSuffix(".d")
+  }
+
   /// Creates the missing host folders of bind mounts if the daemon is local, and appends their paths to `created`.
   private func createFolders(noting created: inout [String]) throws {
     let server = application.client.context.server
     let isLocal = ["unix://", "://127.", "://localhost", "://[::1]"].contains { server.contains($0) }
     for (path, place) in translation.folders where isLocal {
-      let missing = sequence(first: path, next: Paths.parent).prefix { $0 != "/" && !Files.exists($0) }
+      let missing = Array(sequence(first: path, next: Paths.parent).prefix { $0 != "/" && !Files.exists($0) })
       for folder in missing.reversed() {
         do { if try Files.makeDirectory(folder, mode: 0o755) { created.append(folder) } } catch {
           throw APIError(.invalid, "\(place): \(error); create the folder")
         }
+      }
+      if missing.contains(path), Self.looksLikeFile(path) {
+        application.warn(
+          "\(place): \(path) does not exist, so it is created as a directory; if it should be a file, put that in its "
+            + "place and run up again")
       }
     }
   }

@@ -45,7 +45,8 @@ extension Translation {
         }
       } else {
         run.declared.append(shared.resource)
-        run.shared += try await validate([shared.resource], api) { _ in shared.place }
+        let advice = try await advice(for: shared.resource, over: present, api)
+        run.shared += try await validate([shared.resource], api, advice: advice) { _ in shared.place }
       }
     }
     for workload in workloads {
@@ -63,6 +64,19 @@ extension Translation {
     }
     run.routes = try await checkRoutes(with: api)
     return run
+  }
+
+  /// Returns how to proceed if the daemon refuses a network or volume because of what the project has now.
+  private func advice(for wanted: V1.Manifest, over present: V1.Resource?, _ api: some ProjectAPI) async throws
+    -> String?
+  {
+    let isNetwork = wanted.kind == V1.Network.kind
+    if present?.metadata.deletedAt != nil {
+      let restore = isNetwork ? "" : ", and aether trash restore volume/\(wanted.metadata.name) then brings it back"
+      return "aether compose down completes the deletion" + restore
+    }
+    guard isNetwork, try await !api.list(V1.Network.kind).isEmpty else { return nil }
+    return "to reuse or change the addresses of the project's networks, run aether compose down first"
   }
 
   /// Refuses to take over the services or volumes of a project that only has a directory of the same name.
@@ -110,15 +124,19 @@ extension Translation {
 
   /// Applies the resources as a dry run. A rejection is added to the findings, and the result is then empty.
   ///
-  /// - Parameter place: Returns the position in the Compose file that a rejected field comes from.
+  /// - Parameters:
+  ///   - advice: A sentence that is added to a rejection, unless a permission is missing.
+  ///   - place: Returns the position in the Compose file that a rejected field comes from.
   private mutating func validate(
-    _ resources: [V1.Manifest], _ api: some ProjectAPI, place: (_ field: String) -> Place
+    _ resources: [V1.Manifest], _ api: some ProjectAPI, advice: String? = nil, place: (_ field: String) -> Place
   ) async throws -> [V1.ApplyResults.Result] {
     do { return try await api.apply(resources, isDryRun: true) } catch let error as APIError
       where [.invalid, .forbidden, .conflict, .failedPrecondition, .tooLarge].contains(error.code)
     {
       // The position in the request means nothing to the author of the file.
-      findings.error(place(error.field ?? ""), (error.document?.error ?? error).message)
+      let message = (error.document?.error ?? error).message
+      let advice = error.code == .forbidden ? nil : advice
+      findings.error(place(error.field ?? ""), advice.map { "\(message); \($0)" } ?? message)
       return []
     }
   }

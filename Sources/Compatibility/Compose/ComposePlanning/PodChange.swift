@@ -1,6 +1,7 @@
 import CommonSchema
 import ComposeTranslation
 import ContainersSchema
+import JSON
 import Model
 
 /// The change that `up` makes to a pod. Applying the manifest is not always enough to bring it about.
@@ -33,12 +34,15 @@ package enum PodChange: Sendable {
     let hasNewImages = before.resource.annotation(Names.imagesAnnotation) != after.annotation(Names.imagesAnnotation)
     let updatesAnnotation = Metadata.imageUpdatesAnnotation
     let rollsImagesOut = before.resource.annotation(updatesAnnotation) != after.annotation(updatesAnnotation)
+    // A running container keeps the directory that it has mounted, even after a file has taken its place.
+    let hasNewFiles = !before.resource.untyped.mountedFolders.isSubset(of: after.mountedFolders)
+    let hasNewContent = hasNewValues || hasNewImages || hasNewFiles
     // These fields are not part of a revision.
     let keptFields: [V1.Pod.Spec.Field] = [.replicas, .shareVolumes, .rollout, .stopped]
     let hasNewTemplate = old.without(keptFields) != new.without(keptFields)
     if rollsImagesOut || hasNewTemplate {
       self = .updated
-    } else if recreates || hasNewValues || hasNewImages || before.resource.status.reason == "RolledBack" {
+    } else if recreates || hasNewContent || before.resource.status.reason == "RolledBack" {
       self = .replaced(before)
     } else if old != new {
       self = .scaled(before)
@@ -63,5 +67,12 @@ package enum PodChange: Sendable {
   package var isChange: Bool {
     guard case .kept(_, let processes) = self else { return true }
     return !processes.isEmpty
+  }
+}
+
+extension V1.Resource {
+  /// The targets in a pod's ``Names/mountedFoldersAnnotation``. A missing or damaged annotation has none.
+  fileprivate var mountedFolders: Set<String> {
+    Set((try? JSON.parse(annotation(Names.mountedFoldersAnnotation))).items.compactMap(\.stringValue))
   }
 }

@@ -76,8 +76,11 @@ extension ProjectAPI {
   /// Creates or updates the project's own networks and volumes.
   package func createShared(_ declared: [V1.Manifest]) async throws {
     guard !declared.isEmpty else { return }
-    let created = try await apply(declared).filter { $0.action == "created" }.map(\.resource)
-    for resource in created { report("\(resource.identity) created") }
+    let results = try await apply(declared)
+    for result in results where ["created", "updated"].contains(result.action) {
+      report("\(result.resource.identity) \(result.action)")
+    }
+    let created = results.filter { $0.action == "created" }.map(\.resource)
     let hasOutboundNetwork = created.contains { Fetched<V1.Network>($0).map { $0.spec.internal != true } == true }
     if hasOutboundNetwork {
       report(

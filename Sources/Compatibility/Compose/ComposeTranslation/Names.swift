@@ -11,6 +11,9 @@ public enum Names {
   public static let runLabel = "compose/run"
   /// The digests of a pod's images, by which `up` sees that one was built or pulled again.
   public static let imagesAnnotation = "compose/images"
+  /// The targets of a pod's bind mounts whose sources are not files, as a JSON array. By it, `up` sees that a directory
+  /// has been replaced with a file.
+  public static let mountedFoldersAnnotation = "compose/mounted-folders"
   /// The services of a pod, in the order of its containers.
   public static let servicesAnnotation = "compose/services"
   /// The services that a route is for, separated by spaces.

@@ -13,13 +13,20 @@ extension Translation {
 
   /// The only value of the secrets and configs of a project.
   static let valueKey: JSON = "value"
-  /// What a secret or config holds; a larger file is mounted where it is.
+  /// The options of a volume with `o: bind` that take effect, or that every mount has.
+  private static let bindOptions: Set = ["bind", "rbind", "ro", "rw", "defaults", "nosuid", "nodev"]
   /// Docker allows half of the memory. Only what is written counts.
   private static let tmpfsBytes: Int64 = 4 << 30
 
   mutating func declare(volume: Value, _ key: String) {
     Unsupported.report(volume, Unsupported.ofVolumes, &findings)
-    guard folder(of: volume) == nil else { return }
+    guard folder(of: volume) == nil else {
+      for option in mountOptions(of: volume) where !Self.bindOptions.contains(option) {
+        findings.warn(
+          volume.at("driver_opts.o")?.place, "\(option.prefix(80)) has no effect: a bind takes only ro and rw")
+      }
+      return
+    }
     var size = JSON?.none
     for (name, option) in volume["driver_opts"]?.members ?? [] {
       if name == "size", let bytes = option.text.flatMap(Amounts.bytes) {
@@ -34,10 +41,15 @@ extension Translation {
     share(V1.Volume.kind, V1.Volume.Spec(size: size, shared: true).json, volume)
   }
 
+  /// Returns the words in the `o` of a volume's `driver_opts`.
+  private func mountOptions(of volume: Value?) -> [String] {
+    (volume?.at("driver_opts.o")?.text ?? "").split { $0 == "," || $0 == " " }.map(String.init)
+  }
+
   /// The folder that a volume stands for with `o: bind`.
   private func folder(of volume: Value?) -> String? {
-    guard let options = volume?["driver_opts"], options["o"]?.text?.contains("bind") == true else { return nil }
-    return options["device"]?.text.map { path in
+    guard mountOptions(of: volume).contains(where: ["bind", "rbind"].contains) else { return nil }
+    return volume?.at("driver_opts.device")?.text.map { path in
       project.isUpload && !path.hasPrefix("/")
         ? Workspace.uploaded(path, in: project.directory) : Paths.resolved(path, in: project.directory)
     }
@@ -56,7 +68,14 @@ extension Translation {
       }
     }
     for item in service["volumes"]?.items ?? [] { add(mount(item, of: name, service)) }
-    for item in service["tmpfs"]?.items ?? [] { add(tmpfs(item)) }
+    for item in service["tmpfs"]?.items ?? [] {
+      let mount = tmpfs(item)
+      if all[mount.target]?.has(.tmpfs) == false {
+        findings.warn(
+          item.place, "replaces the volume at \(mount.target), so files there are not kept; remove one of them")
+      }
+      add(mount)
+    }
     // Replicas keep these to themselves, in their writable layers.
     for target in (image?.volumes ?? []).map({ Paths.resolved($0) })
     where all[target] == nil && target != "/" && (service.replicas <= 1 || service["read_only"]?.flag == true) {
@@ -101,10 +120,12 @@ extension Translation {
       }
       return bind(source, target, isReadOnly: isReadOnly, propagation: propagation)
     case "volume":
-      if let folder = folder(of: project.declarations["volumes"]?[source]) {
+      let volume = project.declarations["volumes"]?[source]
+      if let folder = folder(of: volume) {
         if project.isUpload { checkUpload(mounts: folder, at: item.place) }
         let path = Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder)
-        return bind(path, target, isReadOnly: isReadOnly, propagation: propagation)
+        let isVolumeReadOnly = mountOptions(of: volume).last(where: ["ro", "rw"].contains) == "ro"
+        return bind(path, target, isReadOnly: isReadOnly || isVolumeReadOnly, propagation: propagation)
       }
       if source.isEmpty, service.replicas > 1 { findings.warn(item.place, "the replicas share this volume") }
       return Mount(fields: [

@@ -49,12 +49,21 @@ extension Translation {
     annotations[Dependency.annotation] = JSON.array(dependencies(members, hosts).map(\.json)).unlessEmpty?.text()
     let digests = members.compactMap { surroundings.images[$0.container.image ?? ""]?.digest.nonEmpty }
     annotations[Names.imagesAnnotation] = digests.nonEmpty?.joined(separator: " ")
+    annotations[Names.mountedFoldersAnnotation] = JSON.words(mountedFolders(members)).unlessEmpty?.text()
     pod.metadata.annotations = annotations
     var seen = Set<String>()
     return Workload(
       services: members.map { ($0.name, $0.service) },
       values: members.flatMap(\.values).filter { seen.insert($0.identity).inserted },
       pod: pod)
+  }
+
+  /// Returns the targets of the bind mounts whose sources are not known to be files.
+  private func mountedFolders(_ members: [Member]) -> [String] {
+    members.flatMap(\.container.mounts).compactMap { mount in
+      guard let source = mount.source else { return nil }
+      return [.file, .program, .largeFile].contains(surroundings.entry(source)) ? nil : mount.target
+    }
   }
 
   private func healthCheck(_ name: String, _ service: Value) -> HealthCheck? {

@@ -35,7 +35,7 @@ struct PodUpdate: Sendable {
   }
 
   var name: String { pod.metadata.name }
-  private var wantedSpec: V1.Pod.Spec { V1.Pod.Spec(pod.spec) }
+  var wantedSpec: V1.Pod.Spec { V1.Pod.Spec(pod.spec) }
 
   private func currentPod() async throws -> Pod? { try await api.pod(named: name) }
 

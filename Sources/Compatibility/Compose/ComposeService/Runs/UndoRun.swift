@@ -60,7 +60,8 @@ struct UndoRun: Sendable {
     }
     var startup = Startup(api, timeout: run.options.timeoutSeconds)
     startup.takesAllSteps = true
-    try await startup.run(targets.map { step(for: $0, among: targets) }, goal: .healthy)
+    let handover = try await PortHandover(among: targets.map(\.update), api)
+    try await startup.run(targets.map { step(for: $0, among: targets, handover) }, goal: .healthy)
     try await removeLaterValues(than: snapshot)
   }
 
@@ -158,7 +159,7 @@ struct UndoRun: Sendable {
   }
 
   /// Returns the step for a pod. No dependency is required, since an old migration may fail on a newer database.
-  private func step(for target: Target, among targets: [Target]) -> Startup.Step {
+  private func step(for target: Target, among targets: [Target], _ handover: PortHandover) -> Startup.Step {
     let running = Set(targets.filter { !$0.isStopped }.map(\.update.name))
     var dependencies = Dependency.list(in: Members(sorting: target.pod.metadata.annotations))
     dependencies.removeAll { !running.contains($0.pod) }
@@ -167,7 +168,10 @@ struct UndoRun: Sendable {
     return Startup.Step(pod: update.name, services: target.isStopped ? [] : update.services, dependencies: dependencies)
     {
       restarts in
-      try await podLocks.with(target.pod.key) {
+      try await handover.prepare(update.name) { giver, work in
+        try await podLocks.with(V1.Pod.key(owner: run.owner, name: giver.name)) { try await work() }
+      }
+      return try await podLocks.with(target.pod.key) {
         if target.isInTrash {
           try await api.restoreFromTrash(target.pod.metadata.uid)
           api.report("pod \(update.name) restored")

@@ -100,7 +100,8 @@ struct UpRun: Sendable {
       _ = try await exclusively(update) { try await update.holdRevision() }
     }
     var startup = Startup(api, timeout: options.timeoutSeconds, changed: Set(run.plan.changedPods))
-    try await startup.run(steps(for: workloads, updates), goal: options.wait == true ? .healthy : .started)
+    let handover = try await PortHandover(among: updates, api)
+    try await startup.run(steps(for: workloads, updates, handover), goal: options.wait == true ? .healthy : .started)
   }
 
   /// Records a new revision if the run is going to change a pod or a route.
@@ -184,7 +185,9 @@ struct UpRun: Sendable {
   }
 
   /// Returns a step for each workload. One without an update is only waited for.
-  private func steps(for workloads: [Translation.Workload], _ updates: [PodUpdate]) -> [Startup.Step] {
+  private func steps(for workloads: [Translation.Workload], _ updates: [PodUpdate], _ handover: PortHandover)
+    -> [Startup.Step]
+  {
     let names = Set(workloads.map(\.name))
     let updatesByPod = Dictionary(updates.map { ($0.name, $0) }) { $1 }
     return workloads.map { workload in
@@ -194,6 +197,7 @@ struct UpRun: Sendable {
         dependencies: workload.dependencies.filter { names.contains($0.pod) }
       ) { restarts in
         guard let update = updatesByPod[workload.name] else { return false }
+        try await handover.prepare(update.name) { giver, work in _ = try await exclusively(giver, work) }
         let hasChanged = try await exclusively(update) { try await update.start(restarts: restarts) }
         run.report(V1.ComposeRunEvent(pod: workload.name))
         return hasChanged ?? false
