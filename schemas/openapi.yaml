@@ -397,6 +397,18 @@ paths:
           description: "The number of revoked certificates"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/RevokedTokens"}}}
+  /v1/identities/workload-keys:
+    get:
+      operationId: workloadKeys
+      tags: [identities]
+      summary: "Public keys that verify the JWTs of workloads"
+      description: "A worker answers with status 404."
+      security: []
+      responses:
+        "200":
+          description: "JSON Web Key Set (RFC 7517)"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
   /v1/identities/daemon:
     get:
       operationId: daemonCertificates

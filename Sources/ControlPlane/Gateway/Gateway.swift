@@ -196,7 +196,8 @@ public final class Gateway: Sendable {
     let users = UserRoutes(access: access, validator: validator, workloads: userWorkloads)
     let teams = TeamRoutes(users: access.users, kinds: kinds, validator: validator)
     let identities = IdentityRoutes(access: access, validator: validator)
-    return users.all + teams.all + identities.all
+    let workloadKeys = WorkloadKeysRoute(certificates: access.certificates, isWorker: membership.firstSync != nil)
+    return users.all + teams.all + identities.all + [workloadKeys.route]
   }
 
   var userWorkloads: UserWorkloads {

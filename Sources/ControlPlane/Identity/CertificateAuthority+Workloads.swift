@@ -18,11 +18,16 @@ extension CertificateAuthority {
     let id = try workload.spiffeID(in: trustDomain)
     let chain = upstream.flatMap { $0.isUsable(by: self, at: now) ? $0 : nil }
     let issuer = chain?.certificate ?? certificate
-    let template = CertificateTemplate(
-      subject: Self.workloadSubject, altNames: [.uri(id.description)], role: .leaf([.serverAuth, .clientAuth]),
-      notBefore: now.adding(.zero - lifetimes.clockSkew),
-      notAfter: min(now.adding(lifetime), chain?.notAfter ?? certificate.notAfter))
-    let leaf = try wrapping { () throws(CryptoError) in try template.issued(for: publicKey, by: issuer, key: key) }
+    func sign(hosts: [SubjectAltName]) throws(IdentityError) -> Certificate {
+      let template = CertificateTemplate(
+        subject: Self.workloadSubject, altNames: [.uri(id.description)] + hosts,
+        role: .leaf([.serverAuth, .clientAuth]), notBefore: now.adding(.zero - lifetimes.clockSkew),
+        notAfter: min(now.adding(lifetime), chain?.notAfter ?? certificate.notAfter))
+      return try wrapping { () throws(CryptoError) in try template.issued(for: publicKey, by: issuer, key: key) }
+    }
+    var leaf = try sign(hosts: workload.hostName(in: trustDomain).map { [.dns($0)] } ?? [])
+    // The name constraints of the other CA may forbid the host name.
+    if let chain, !chain.vouches(for: leaf, at: now) { leaf = try sign(hosts: []) }
     return [leaf] + (chain?.intermediates ?? successors)
   }
 

@@ -14,10 +14,10 @@ public struct UpstreamChain: Sendable, Equatable {
   /// That certificate, followed by the others that are not roots.
   public let intermediates: [Certificate]
   public let roots: [Certificate]
+  /// When the first of the intermediate certificates expires, or the last root that has signed one of them.
+  public let notAfter: UnixTime
 
   public var pem: String { (intermediates + roots).map(\.pem).joined() }
-  /// When the first of the intermediate certificates expires.
-  public var notAfter: UnixTime { intermediates.map(\.notAfter).min() ?? certificate.notAfter }
 
   /// Reads the certificate for the daemon's CA, followed by further intermediate certificates and the roots.
   public init(pem: String) throws(IdentityError) {
@@ -32,9 +32,13 @@ public struct UpstreamChain: Sendable, Equatable {
       throw Self.refusal("must begin with the certificate that the other CA has issued, in PEM")
     }
     guard !roots.isEmpty else { throw Self.refusal("must include the self-signed root of the other CA") }
+    let intermediates = all.filter { !roots.contains($0) }
+    let signers = roots.filter { root in intermediates.contains { $0.isSigned(by: root.publicKey) } }
+    let end = intermediates.map(\.notAfter).min() ?? first.notAfter
     certificate = first
-    intermediates = all.filter { !roots.contains($0) }
+    self.intermediates = intermediates
     self.roots = roots
+    notAfter = min(end, signers.map(\.notAfter).max() ?? end)
   }
 
   /// Whether the CA can issue through this chain: the chain is for its current key, and does not expire right now.

@@ -29,6 +29,17 @@ public struct WorkloadName: Sendable, Equatable {
     try SPIFFEID(trustDomain: trustDomain, path: path)
   }
 
+  /// Returns the workload's DNS name, `NAME.KIND.OWNER.DOMAIN.spiffe.internal`, for clients that check only host names.
+  ///
+  /// DNS ignores case and has no escapes, so two workloads could get the same name unless each part is one label in lower
+  /// case. The others have none. The suffix is reserved for private use, so that no workload can pose as a real host.
+  public func hostName(in trustDomain: String) -> String? {
+    let labels = [name, kind, owner]
+    guard labels.allSatisfy({ !$0.contains(".") && $0 == $0.lowercased() }) else { return nil }
+    let host = (labels + [trustDomain, "spiffe.internal"]).joined(separator: ".")
+    return ServerNames.name(host) == nil ? nil : host
+  }
+
   private var path: String { "\(Self.pathPrefix)\(Self.segment(for: owner))/\(kind)/\(name)" }
 
   /// An owner can have any name, but a SPIFFE ID has few characters. Every other byte, and the underscore itself, is

@@ -35,7 +35,25 @@ import Testing
     let key = try PrivateKey.generate(.p256)
     let leaf = try authority.issue(to: workload, for: key.publicKey, lifetime: .seconds(60), through: nil)[0]
     #expect(leaf.subject.commonName == "Aether workload")
-    #expect(leaf.altNames == [.uri("spiffe://aether.local/workload/ada/cell/localhost")])
+    let host = "localhost.cell.ada.aether.local.spiffe.internal"
+    #expect(leaf.altNames == [.uri("spiffe://aether.local/workload/ada/cell/localhost"), .dns(host)])
+  }
+
+  @Test(arguments: [("Ada", "web"), ("pod.ada", "web"), ("ada@example", "web"), ("*", "web"), ("ada", "shop/web")])
+  func onlyPlainNamesGetAHostName(owner: String, name: String) {
+    #expect(WorkloadName(owner: owner, kind: "pod", name: name).hostName(in: "aether.local") == nil)
+  }
+
+  @Test func anUpstreamChainEndsWithItsRoot() throws {
+    let authority = try CertificateAuthority.make()
+    let root = try CertificateAuthority.make()
+    let template = CertificateTemplate(
+      subject: DistinguishedName(commonName: "downstream"), role: .authority(pathLength: 0), notBefore: UnixTime(0),
+      notAfter: root.certificate.notAfter.adding(.seconds(600)))
+    let intermediate = try template.issued(for: authority.certificate.publicKey, by: root.certificate, key: root.key)
+    let upstream = try UpstreamChain(pem: intermediate.pem + root.certificate.pem)
+    #expect(intermediate.notAfter > root.certificate.notAfter)
+    #expect(upstream.notAfter == root.certificate.notAfter)
   }
 
   @Test func aTokenNeedsItsAuthorityAndExpires() throws {

@@ -11,6 +11,7 @@ final class Authenticator: Sendable {
   /// The paths that need no credentials. For `/metrics` that depends on the caller's address.
   static let openPaths: Set<String> = [
     "/healthz", "/readyz", "/metrics", "/v1/openapi.yaml", "/.well-known/jwks.json", "/v1/dev/token",
+    WorkloadKeysRoute.path,
   ]
   /// How long a request of a workload counts as authenticated.
   private static let workloadLifetime = Duration.seconds(3600)

@@ -46,7 +46,7 @@ enum RouteAccess: Sendable, Equatable {
     "DELETE /v1/compose/projects/{project}/image-updates": .free, "GET /v1/image-updates": .free,
     "GET /v1/trash": .free, "POST /v1/trash/{id}/restore": .free, "DELETE /v1/trash/{id}": .free,
     "GET /v1/live": .free, "POST /mcp": .free, "GET /mcp": .free, "DELETE /mcp": .free,
-    "GET /v1/spending": .free,
+    "GET /v1/spending": .free, "GET /v1/identities/workload-keys": .free,
     "GET /v1/stats": .every(.get), "GET /v1/watch": .watched, "POST /v1/apply": .declared,
 
     "GET /v1/{kinds}": .list, "POST /v1/{kinds}": .declared, "GET /v1/{kinds}/{name}": .resource(.get),

@@ -3,6 +3,7 @@ import Crypto
 import Identity
 import Logging
 import Model
+import Synchronization
 
 /// The identity of one workload on this node. It keeps the X.509-SVID renewed, and its key only in memory.
 final class HeldIdentity: Sendable {
@@ -30,10 +31,17 @@ final class HeldIdentity: Sendable {
 
   /// How long a caller waits for the first SVID or bundle.
   private static let timeout = Duration.seconds(5)
+  /// How long a caller waits for a new token if an earlier one is still valid.
+  private static let newTokenTimeout = Duration.seconds(1)
+  /// An earlier token is given out again only if it is valid for this long.
+  private static let tokenRemainingMin = Duration.seconds(5)
+  private static let keptTokensMax = 32
 
   let claim: IdentityClaim
   let state = Monitor(State())
   private let source: IdentitySource
+  /// The latest token for each of the last audiences, oldest first.
+  private let keptTokens = Mutex<[(audience: [String], token: String)]>([])
 
   init(_ claim: IdentityClaim, source: IdentitySource) {
     self.claim = claim
@@ -61,9 +69,37 @@ final class HeldIdentity: Sendable {
     return svid
   }
 
+  /// Returns a new token. If the issuer does not answer, it returns the last one for that audience while that is valid,
+  /// so that a change of the leader fails no request.
   func token(audience: [String]) async throws(APIError) -> String {
+    guard let kept = keptToken(audience: audience) else { return try await newToken(audience: audience) }
+    do {
+      return try await withTimeout(Self.newTokenTimeout) { try await self.newToken(audience: audience) } ?? kept
+    } catch {
+      let failure = APIError(issuing: error)
+      guard failure.code == .unavailable else { throw failure }
+      return kept
+    }
+  }
+
+  private func newToken(audience: [String]) async throws(APIError) -> String {
     let issuer = try await source.issuer()
-    do { return try await issuer.token(for: claim, audience: audience) } catch { throw APIError(issuing: error) }
+    let token: String
+    do { token = try await issuer.token(for: claim, audience: audience) } catch { throw APIError(issuing: error) }
+    keptTokens.withLock { kept in
+      kept.removeAll { $0.audience == audience }
+      kept.append((audience, token))
+      if kept.count > Self.keptTokensMax { kept.removeFirst() }
+    }
+    return token
+  }
+
+  /// The bundle decides whether a token is still valid, since its CA may have been revoked.
+  private func keptToken(audience: [String]) -> String? {
+    guard let token = keptTokens.withLock({ $0.first { $0.audience == audience }?.token }), let name = audience.first
+    else { return nil }
+    let soon = UnixTime.now().adding(Self.tokenRemainingMin)
+    return (try? state.value.bundle?.verify(token: token, audience: name, now: soon)) == nil ? nil : token
   }
 
   /// Replaces the SVID after half of its lifetime, and when the bundle changes, until the task is cancelled.

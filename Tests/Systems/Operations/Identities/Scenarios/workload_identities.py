@@ -7,6 +7,7 @@ import re
 import signal
 
 import grpc
+import jwt
 from guides import blocks, follow
 from node import PATIENCE, PROJECT, Node, free_port, main, read, same, scenario, until, write
 from spiffe import JwtSvid, SpiffeId, TrustDomain
@@ -106,6 +107,30 @@ def tokens_are_issued_and_validated(node):
     with grpc.insecure_channel("unix:" + socket_of(node, WEB, "ada")) as channel, refused("workload.spiffe.io"):
         next(channel.unary_stream("/SpiffeWorkloadAPI/FetchX509SVID")(b"", timeout=PATIENCE))
     node.holds_nowhere(token)
+
+
+@scenario
+def programs_without_spiffe_verify_a_workload(node):
+    start(node)
+    host = "web.pod.ada.aether.local.spiffe.internal"
+    declare_pod(node, "web", "ada", network={"name": "shop", "aliases": [host]})
+    node.sh(f"aether exec --owner ada web -- getent hosts {host}")
+    with client_of(node, WEB, "ada") as client:
+        save(node, client, "svid")
+        save_roots(node, client, "roots.pem")
+        verify = "openssl verify -CAfile roots.pem -verify_hostname {} svid.pem"
+        node.sh(verify.format(host))
+        assert not node.succeeds(verify.format("web"))
+
+        tokens = [client.fetch_jwt_svid({"vault"}).token]
+        node.sh("aether pki rotate --authority")
+        tokens.append(client.fetch_jwt_svid({"vault"}).token)
+    address = f"https://localhost:{node.port}/v1/identities/workload-keys"
+    keys = jwt.PyJWKSet.from_json(node.sh(f"curl -sf --noproxy '*' --cacert {node.root}/pki/bundle.pem {address}"))
+    for token in tokens:
+        key = keys[jwt.get_unverified_header(token)["kid"]].key
+        claims = jwt.decode(token, key, ["ES256"], audience="vault", issuer="spiffe://aether.local")
+        same(claims["sub"], f"{WORKLOADS}/ada/pod/web")
 
 
 @scenario
@@ -309,8 +334,8 @@ def the_ca_becomes_an_intermediate(node):
         until(lambda: leads_to_the_root(node, client))
         node.sh(f"curl -sf --noproxy '*' --cacert root.pem https://localhost:{node.port}/healthz")
 
-        # Like SPIRE, this time the other CA chooses the subject.
-        sign(node, as_ca, "-subj /O=SPIFFE/OU=DOWNSTREAM-1")
+        # Like SPIRE, this time the other CA chooses the subject. It also forbids the host names of workloads.
+        sign(node, as_ca + "nameConstraints=critical,permitted;DNS:example.org\n", "-subj /O=SPIFFE/OU=DOWNSTREAM-1")
         node.sh("aether pki upstream set chain.pem")
         node.kill()
         node.start()

@@ -65,12 +65,18 @@ def a_worker_that_is_cut_off_keeps_what_it_has(cluster):
         same(roots, [read(cluster.leader.root + "/pki/ca.pem")])
         worker.holds_nowhere(read(cluster.leader.root + "/pki/ca.key").splitlines()[2])
 
+        # The worker's own CA signs nothing for workloads.
+        assert "this is a worker" in worker.sh(
+            f"curl -sk --noproxy '*' https://localhost:{worker.port}/v1/identities/workload-keys"
+        )
+
         worker.relay.cut()
         cluster.wait_connected("w1", connected=False)
         same(id_of(client), f"{WORKLOADS}/root/pod/web")
         client.validate_jwt_svid(token, "db")
         with refused("not connected to a control plane"):
-            client.fetch_jwt_svid({"db"})
+            client.fetch_jwt_svid({"queue"})
+        same(client.fetch_jwt_svid({"db"}).token, token)
 
         worker.relay.heal()
         until(lambda: issues_tokens(client))
@@ -78,7 +84,7 @@ def a_worker_that_is_cut_off_keeps_what_it_has(cluster):
 
 def issues_tokens(client):
     try:
-        return bool(client.fetch_jwt_svid({"db"}))
+        return bool(client.fetch_jwt_svid({"queue"}))
     except FetchJwtSvidError:
         return False
 
