@@ -257,7 +257,8 @@ components:
       properties:
         members: {type: array, items: {$ref: "#/components/schemas/EtcdMember"}, description: "Empty while this host's member does not answer"}
         quorum: {type: boolean}
-        warning: {type: string, description: "Present if the number of members is unsafe"}
+        warning: {type: string, description: "Present if the number of members is unsafe, or this host has lost its member's address"}
+        failure: {type: string, description: "Why this host's member does not run, if that is known"}
     EtcdMember:
       type: object
       required: [name, address]
@@ -328,6 +329,7 @@ components:
         labels: {type: object, additionalProperties: {type: string}, nullable: true}
         through: {type: array, items: {type: string}, nullable: true, description: "HOST:PORT, used instead of the addresses that the control planes advertise"}
         listen: {type: string, nullable: true, description: "For a control plane: ADDRESS:PORT of its Node API"}
+        address: {type: string, nullable: true, description: "For a control plane that runs etcd: host name or IP address at which the others reach it"}
     ClusterChange:
       type: object
       required: [node]

@@ -2118,7 +2118,7 @@ export interface Schemas {
   NetworkResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; stillUsedBy?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; range?: string; gateway?: string; range6?: string; gateway6?: string; memberCount?: number; members?: Array<{ name: string; address?: string; address6?: string }> };
   ProcessEvent: { time: string; type: string; cell?: string; process?: string; message?: string; program?: string; pid?: number; cellPid?: number; parent?: number; exitCode?: number; signal?: string; sender?: number };
   ClusterPlace: { clustered: boolean; role: "single" | "leader" | "follower" | "worker"; node?: string; leader?: string; connected?: boolean; problem?: string; etcd?: Schemas["EtcdStatus"] };
-  EtcdStatus: { members: Array<Schemas["EtcdMember"]>; quorum: boolean; warning?: string };
+  EtcdStatus: { members: Array<Schemas["EtcdMember"]>; quorum: boolean; warning?: string; failure?: string };
   EtcdMember: { name: string; address: string; learner?: boolean };
   ClusterInit: { name?: string | null; address?: string | null; listen?: string | null };
   QuorumRecovery: { node: string; revision: number; removed: Array<string> };
@@ -2126,7 +2126,7 @@ export interface Schemas {
   KeyRotationStatus: { step?: "trusting" | "issuing"; pending: Array<{ node: string; reason: string }> };
   JoinTokenRequest: { lifetimeSeconds?: number | null; uses?: number | null; labels?: Record<string, string> | null; controlPlane?: boolean | null };
   JoinToken: { id: string; token?: string; uses: number; expiresAt: string; labels: Schemas["Labels"]; controlPlane: boolean; createdBy: string };
-  ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null };
+  ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null; address?: string | null };
   ClusterChange: { node: string; removed?: boolean };
   ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced"; rivals: Array<string>; kept: boolean }> };
   ClusterSpread: { items: Array<{ owner: string; name: string; node: string; leaving: boolean }> };
@@ -2467,6 +2467,7 @@ export interface Operations {
   "POST /v1/identities/certificates": { json: Schemas["CertificateRequest"]; answer: Schemas["IssuedCertificate"] };
   "GET /v1/identities/certificates/{name}": { params: { name: string }; answer: Schemas["CertificateStatus"] };
   "DELETE /v1/identities/certificates/{name}": { params: { name: string }; answer: Schemas["RevokedTokens"] };
+  "GET /v1/identities/workload-keys": { answer: Record<string, unknown> };
   "GET /v1/identities/daemon": { answer: Schemas["DaemonCertificates"] };
   "POST /v1/identities/daemon": { json: Schemas["Rotation"]; answer: Schemas["DaemonCertificates"] };
   "GET /v1/identities/upstream": { answer: Schemas["Upstream"] };

@@ -260,7 +260,7 @@ NetworkResourceStatusMembersItem = TypedDict("NetworkResourceStatusMembersItem",
 NetworkResourceStatus = TypedDict("NetworkResourceStatus", {"phase": str, "observedGeneration": int, "reason": str, "message": str, "notice": str, "stillUsedBy": str, "nextRetryAt": str, "dataOn": str, "usage": AgentResourceStatusUsage, "kubernetes": KubernetesPlace, "conditions": list[Condition], "range": str, "gateway": str, "range6": str, "gateway6": str, "memberCount": int, "members": list[NetworkResourceStatusMembersItem]}, total=False)
 ProcessEvent = TypedDict("ProcessEvent", {"time": Required[str], "type": Required[str], "cell": str, "process": str, "message": str, "program": str, "pid": int, "cellPid": int, "parent": int, "exitCode": int, "signal": str, "sender": int}, total=False)
 EtcdMember = TypedDict("EtcdMember", {"name": Required[str], "address": Required[str], "learner": bool}, total=False)
-EtcdStatus = TypedDict("EtcdStatus", {"members": Required[list[EtcdMember]], "quorum": Required[bool], "warning": str}, total=False)
+EtcdStatus = TypedDict("EtcdStatus", {"members": Required[list[EtcdMember]], "quorum": Required[bool], "warning": str, "failure": str}, total=False)
 ClusterPlace = TypedDict("ClusterPlace", {"clustered": Required[bool], "role": Required[Literal["single", "leader", "follower", "worker"]], "node": str, "leader": str, "connected": bool, "problem": str, "etcd": EtcdStatus}, total=False)
 ClusterInit = TypedDict("ClusterInit", {"name": str | None, "address": str | None, "listen": str | None}, total=False)
 QuorumRecovery = TypedDict("QuorumRecovery", {"node": Required[str], "revision": Required[int], "removed": Required[list[str]]}, total=False)
@@ -270,7 +270,7 @@ KeyRotationStatus = TypedDict("KeyRotationStatus", {"step": Literal["trusting", 
 JoinTokenRequest = TypedDict("JoinTokenRequest", {"lifetimeSeconds": int | None, "uses": int | None, "labels": dict[str, str] | None, "controlPlane": bool | None}, total=False)
 Labels: TypeAlias = dict[str, str]
 JoinToken = TypedDict("JoinToken", {"id": Required[str], "token": str, "uses": Required[int], "expiresAt": Required[str], "labels": Required[Labels], "controlPlane": Required[bool], "createdBy": Required[str]}, total=False)
-ClusterJoin = TypedDict("ClusterJoin", {"token": Required[str], "name": str | None, "labels": dict[str, str] | None, "through": list[str] | None, "listen": str | None}, total=False)
+ClusterJoin = TypedDict("ClusterJoin", {"token": Required[str], "name": str | None, "labels": dict[str, str] | None, "through": list[str] | None, "listen": str | None, "address": str | None}, total=False)
 ClusterChange = TypedDict("ClusterChange", {"node": Required[str], "removed": bool}, total=False)
 ClusterRecoveryItemsItem = TypedDict("ClusterRecoveryItemsItem", {"owner": Required[str], "kind": Required[str], "name": Required[str], "node": Required[str], "change": Required[Literal["created", "moved", "replaced"]], "rivals": Required[list[str]], "kept": Required[bool]}, total=False)
 ClusterRecovery = TypedDict("ClusterRecovery", {"nodes": Required[list[str]], "items": Required[list[ClusterRecoveryItemsItem]]}, total=False)

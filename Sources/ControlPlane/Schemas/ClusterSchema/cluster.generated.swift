@@ -35,18 +35,21 @@ extension V1 {
   public struct EtcdStatus: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(members: [V1.EtcdMember], quorum: Bool, warning: String? = nil) {
+    public init(members: [V1.EtcdMember], quorum: Bool, warning: String? = nil, failure: String? = nil) {
       object = [:]
       object.add("members", members)
       object.add("quorum", quorum)
       object.add("warning", warning)
+      object.add("failure", failure)
     }
-    public enum Field: String, CaseIterable, Sendable { case members, quorum, warning }
+    public enum Field: String, CaseIterable, Sendable { case members, quorum, warning, failure }
     /// Empty while this host's member does not answer
     public var members: [V1.EtcdMember] { get { object.value("members", or: nil) } set { object.set("members", newValue) } }
     public var quorum: Bool { get { object.value("quorum", or: nil) } set { object.set("quorum", newValue) } }
-    /// Present if the number of members is unsafe
+    /// Present if the number of members is unsafe, or this host has lost its member's address
     public var warning: String? { get { object.value("warning") } set { object.set("warning", newValue) } }
+    /// Why this host's member does not run, if that is known
+    public var failure: String? { get { object.value("failure") } set { object.set("failure", newValue) } }
   }
   public struct EtcdMember: Fields {
     public var object: JSONObject
@@ -184,15 +187,16 @@ extension V1 {
   public struct ClusterJoin: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(token: String, name: String? = nil, labels: Members<String>? = nil, through: [String]? = nil, listen: String? = nil) {
+    public init(token: String, name: String? = nil, labels: Members<String>? = nil, through: [String]? = nil, listen: String? = nil, address: String? = nil) {
       object = [:]
       object.add("token", token)
       object.add("name", name)
       object.add("labels", labels)
       object.add("through", through)
       object.add("listen", listen)
+      object.add("address", address)
     }
-    public enum Field: String, CaseIterable, Sendable { case token, name, labels, through, listen }
+    public enum Field: String, CaseIterable, Sendable { case token, name, labels, through, listen, address }
     public var token: String { get { object.value("token", or: nil) } set { object.set("token", newValue) } }
     /// Name of the node; default: the host name
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
@@ -201,6 +205,8 @@ extension V1 {
     public var through: [String] { get { object.value("through", or: nil) } set { object.set("through", newValue) } }
     /// For a control plane: ADDRESS:PORT of its Node API
     public var listen: String? { get { object.value("listen") } set { object.set("listen", newValue) } }
+    /// For a control plane that runs etcd: host name or IP address at which the others reach it
+    public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
   }
   public struct ClusterChange: Fields {
     public var object: JSONObject

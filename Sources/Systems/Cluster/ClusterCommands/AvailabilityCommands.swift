@@ -130,7 +130,10 @@ enum AvailabilityCommands {
       let name = member.name.isEmpty ? "(not started)" : Readable.whole(member.name)
       return "etcd member \(name) at \(Readable.whole(member.address))" + (member.learner == true ? ", learner" : "")
     }
-    if !etcd.quorum {
+    if let failure = etcd.failure {
+      lines.append("this host's etcd member does not run: \(Readable.whole(failure))")
+      lines.append("if its data is damaged or lost, replace this control plane; see docs/reference/etcd.md, Failures")
+    } else if !etcd.quorum {
       lines.append("etcd has no quorum; if the other hosts are lost, run `aether node recover-quorum`")
     }
     if let warning = etcd.warning { lines.append("warning: \(warning)") }

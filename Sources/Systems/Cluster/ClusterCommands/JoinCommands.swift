@@ -82,6 +82,9 @@ enum JoinCommands {
       .value(
         "listen", nil, "ADDRESS:PORT",
         "Address at which an additional control plane listens for nodes [default: 0.0.0.0:7444]"),
+      .value(
+        "address", nil, "HOST",
+        "Name or IP address at which other control planes reach this one [default: the one from which it connects]"),
       timeout,
     ],
     operands: [
@@ -94,7 +97,7 @@ enum JoinCommands {
     let body = V1.ClusterJoin(
       token: token, name: arguments.value("name"), labels: Members(try labels(arguments)),
       through: arguments.all("through"),
-      listen: arguments.value("listen"))
+      listen: arguments.value("listen"), address: arguments.value("address"))
     let name = V1.ClusterChange(try await client.call("POST", "/v1/cluster/join", body: body.json)).node
     try await waitForRestart(client, deadline) { $0.connected == true }
     try Output.write("node \(name) joined\n")

@@ -55,8 +55,10 @@ struct ClusterRoutes: Sendable {
           Typed<V1.Node>.init(_:))
       {
         guard removed.status.role != .leader else {
+          let advice = planes == nil ? "" : "; drain it and stop its daemon, so that another control plane takes over"
           throw APIError(
-            .failedPrecondition, "node \(removed.metadata.name) is the cluster's leader, and cannot be removed")
+            .failedPrecondition, "node \(removed.metadata.name) is the cluster's leader, and cannot be removed" + advice
+          )
         }
         if removed.status.role == .follower, !removed.isDeleting, try !request.queryFlag("purge") {
           try await requireNoData(on: removed.metadata.name)
@@ -134,7 +136,9 @@ struct ClusterRoutes: Sendable {
         .failedPrecondition, "several control planes need etcd; run `aether node init`, or set `store.etcd`")
     }
     let nodes = try await gateway.store.all(V1.Node.self, owner: NodeRecord.owner).filter { !$0.isDeleting }
-    let addresses = (nodes.filter { $0.status.role == .leader } + nodes).flatMap { $0.status.addresses }
+    var addresses = (nodes.filter { $0.status.role == .leader } + nodes).flatMap { $0.status.addresses }
+    // A new member gets the address from which it joins, which should be in the network that etcd uses.
+    if isForControlPlane, let preferred = try planes?.members?.ownNodeAddress() { addresses.insert(preferred, at: 0) }
     let token = JoinToken(
       addresses: Array(addresses.distinct.prefix(NodeNames.addressesMax)),
       authority: try authority.certificate.publicKey.fingerprint(), isForControlPlane: isForControlPlane,
@@ -198,7 +202,7 @@ struct ClusterRoutes: Sendable {
     let wish = Joining.Wish(
       token: try JoinToken(parsing: try reader.string("token")), name: try reader.optionalString("name"),
       labels: try reader.stringMap("labels"), through: try reader.stringArray("through"),
-      listen: try reader.optionalString("listen"))
+      listen: try reader.optionalString("listen"), address: try reader.optionalString("address"))
     try reader.refuseUnknown()
     // Not cancelled with the request: half a join helps nobody.
     let name = try await Task { try await joining.join(wish, gateway) }.value

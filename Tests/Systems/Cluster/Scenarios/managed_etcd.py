@@ -7,6 +7,7 @@ import signal
 
 from cluster import Cluster
 from holders import declare_backup
+from hosts import sh
 from managed_hosts import ETCD_USER, ManagedHosts
 from node import main, read, same, scenario, until, write
 
@@ -101,10 +102,100 @@ def a_failed_init_is_undone_and_a_new_program_is_started(_):
         same(config_names(host), ["after", "before"])
 
         hosts.readdress("c1", 101)
+        assert "no longer has the address" in host.sh("aether node status")
+        host.restart()
+        second = hosts.standalone("c2")
+        second.refuses("aether node join -", "--address HOST` on c1", host.sh("aether node token --control-plane"))
         host.sh(f"aether node init --address {hosts.addresses['c1']}")
         assert f"c1 at {hosts.addresses['c1']}:7445" in host.sh("aether node status")
-        hosts.standalone("c2").sh("aether node join -", host.sh("aether node token --control-plane"))
+        second.sh("aether node join -", host.sh("aether node token --control-plane"))
         same(hosts.voters("c2"), ["c1", "c2"])
+
+
+@scenario
+def a_join_checks_the_ports_and_uses_the_network_of_etcd(_):
+    with ManagedHosts() as hosts:
+        first, second, third = [hosts.standalone(name) for name in ["c1", "c2", "c3"]]
+        for number in [1, 2, 3]:
+            sh(f"{hosts.enter(f'c{number}')} ip address add 10.9.0.{number}/24 dev eth0")
+        token = first.sh("aether node init --address 10.9.0.1")
+
+        firewall = (
+            "add table inet test; add chain inet test input { type filter hook input priority 0; }; "
+            "add rule inet test input tcp dport 7445 drop"
+        )
+        for name, message in [("c1", "cannot reach the etcd member c1"), ("c2", "cannot reach this host")]:
+            sh(f"{hosts.enter(name)} nft '{firewall}'")
+            second.refuses("aether node join -", message, token)
+            sh(f"{hosts.enter(name)} nft delete table inet test")
+        same(second.sh("aether node status"), "a standalone node")
+        assert not first.succeeds("aether get node c2")
+
+        second.sh("aether node join -", token)
+        third.refuses("aether node join - --address c3:7445", "without a port", token)
+        third.refuses("aether node join - --address 10.9.0.3", "run etcd", first.sh("aether node token"))
+        third.sh(f"aether node join - --address {hosts.addresses['c3']}", token)
+        addresses = [member["address"] for member in hosts.place("c1")["etcd"]["members"]]
+        same(addresses, ["10.9.0.1:7445", "10.9.0.2:7445", f"{hosts.addresses['c3']}:7445"])
+
+
+@scenario
+def hosts_with_only_ipv6_form_a_cluster(_):
+    with ManagedHosts() as hosts:
+        first, second = [hosts.standalone(name) for name in ["c1", "c2"]]
+        for number in [1, 2]:
+            sh(f"{hosts.enter(f'c{number}')} ip -4 address flush dev eth0")
+            sh(f"{hosts.enter(f'c{number}')} ip address add fd77::{number}/64 dev eth0 nodad")
+        second.sh("aether node join -", first.sh("aether node init"))
+        addresses = [member["address"] for member in hosts.place("c1")["etcd"]["members"]]
+        same(addresses, ["[fd77::1]:7445", "[fd77::2]:7445"])
+
+
+@scenario
+def a_control_plane_without_its_member_is_not_ready(_):
+    with ManagedHosts() as hosts:
+        hosts.form("c1", "c2", "c3")
+        first, third = hosts["c1"], hosts["c3"]
+        hosts.wait_until_connected("c1", "c2", "c3")
+        logs = third.root + "/etcd/data/member/wal"
+        os.rename(logs, logs + ".away")
+        os.kill(hosts.etcd_pid("c3"), signal.SIGKILL)
+
+        until(lambda: "the etcd member of c3 does not run" in first.result("aether get nodes -o wide").stdout)
+        until(lambda: first.get("node c3")["status"]["phase"] == "Unreachable")
+        first.refuses("aether node remove c2", "no quorum without c2")
+        status = third.result("aether node status")
+        assert status.returncode == 1 and "is missing" in status.stdout, status.stdout
+        assert "recover-quorum" not in status.stdout, status.stdout
+
+        os.rename(logs + ".away", logs)
+        hosts.wait_until_connected("c1", "c2", "c3")
+        add_config(third, "afterwards")
+
+
+@scenario
+def a_member_survives_a_full_disk(_):
+    with ManagedHosts() as hosts:
+        host = hosts.standalone("c1")
+        hosts.stop("c1")
+        sh(f"mount -t tmpfs -o size=512m,mode=711 tmpfs {host.root}")
+        try:
+            host.start()
+            host.sh("aether node init")
+            add_config(host, "unwanted")
+            pid = hosts.etcd_pid("c1")
+            host.result(f"head -c 512M /dev/zero > {host.root}/filler")
+            host.result(f"head -c 1000000 /dev/zero | {hosts.etcdctl('c1')} put filler")
+            until(lambda: hosts.etcd_pid("c1") != pid)
+            # A deletion that is reported as failed may have been applied.
+            until(lambda: "does not exist" in host.result("aether delete config unwanted").stderr)
+
+            hosts.crash("c1")
+            hosts.reconnect("c1")
+            host.start()
+            same(config_names(host), [])
+        finally:
+            sh(f"umount --lazy {host.root}")
 
 
 @scenario
@@ -131,6 +222,7 @@ def members_follow_the_control_planes(_):
         hosts.wait_until_connected("c1", "c2", "c3")
         same(hosts.voters("c1"), ["c1", "c2", "c3"])
         assert "warning" not in first.sh("aether node status")
+        first.refuses(f"aether node remove {hosts.place('c1')['leader']}", "stop its daemon")
 
         hosts.crash("c3")
         hosts.wait_until_connected("c1", "c2")

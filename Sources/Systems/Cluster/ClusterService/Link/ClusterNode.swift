@@ -126,8 +126,8 @@ final class ClusterNode: Sendable {
     let server = try (context.isRehearsal ? nil : plane).map { authority, roster in
       try NodeServer(
         settings: settings, context: context, gateway: gateway, content: content, authority: authority, roster: roster,
-        links: links
-      ).bind(on: group)
+        links: links, group: group
+      ).bind()
     }
     let own = try hello.facts(role: .leader, addresses: hello.addresses)
     if !context.membership.isLeader { dial(on: group) }

@@ -22,6 +22,8 @@ final class Joining: Sendable {
     var through: [String] = []
     /// Of a control plane.
     var listen: String?
+    /// The host at which the other members of etcd reach that of this control plane.
+    var address: String?
   }
 
   static let clusterKey = "cluster/cluster.key"
@@ -103,7 +105,12 @@ final class Joining: Sendable {
 
   /// - Returns: the name of this node.
   func join(_ wish: Wish, _ gateway: Gateway) async throws -> String {
-    try await changing("as a node of the cluster") { group in
+    var wish = wish
+    if wish.token.isForControlPlane, wish.listen == nil {
+      let leaderHost = wish.token.addresses.first.flatMap(NodeNames.hostAndPort)?.host
+      wish.listen = Self.ipv6Listener(reachedAt: wish.address ?? leaderHost)
+    }
+    return try await changing("as a node of the cluster") { group in
       let (token, state) = (wish.token, context.folders.state)
       let name = wish.name ?? node?.name ?? settings.name ?? NodeNames.ofMachine()
       try await check(wish, name: name, gateway)
@@ -119,9 +126,15 @@ final class Joining: Sendable {
       if token.runsEtcd { try await describeMember(in: &request, wish, on: group) }
       let reply = try await leader(among: wish.through.isEmpty ? token.addresses : wish.through) { address in
         let tls = try TLSContext(client: TLSConfiguration(authority: try await authority(at: address, token).pem))
-        return try await Dialler(address: address, group: group).withClient(tls) {
-          try await $0.join(request, options: GRPCCallOptions(timeout: Self.joinTimeout))
+        let send = { [request] (isTrial: Bool) async throws -> Link.JoinReply in
+          var message = request
+          message.isTrial = isTrial
+          return try await Dialler(address: address, group: group).withClient(tls) { [message] in
+            try await $0.join(message, options: GRPCCallOptions(timeout: Self.joinTimeout))
+          }
         }
+        if token.runsEtcd { try await requireConnections(wish, on: group) { try await send(true) } }
+        return try await send(false)
       }
       var saved = SavedNode(name: name)
       if !token.isForControlPlane {
@@ -165,6 +178,9 @@ final class Joining: Sendable {
       let trusted = try Certificate.bundle(pem: worker.authority).map { try $0.publicKey.fingerprint() }
       guard trusted.contains(wish.token.authority), name == node.name, !wish.token.isForControlPlane
       else { throw refuse("this host is the worker \(node.name) of a cluster; first `aether node leave`") }
+    }
+    guard wish.address == nil || wish.token.runsEtcd else {
+      throw APIError.invalid("address", "is only for control planes that run etcd")
     }
     if wish.token.isForControlPlane {
       guard wish.through.isEmpty else { throw APIError.invalid("through", "is only for workers") }

@@ -5,6 +5,7 @@ import GRPC
 import Gateway
 import JSON
 import Model
+import Net
 import NodeProtocol
 import Store
 import System
@@ -29,7 +30,7 @@ extension NodeServer {
 
   /// Adds the etcd member of a control plane that has been enrolled, if the cluster runs its own etcd.
   private func addingMember(to reply: Link.JoinReply, _ request: Link.JoinRequest) async throws -> Link.JoinReply {
-    guard request.isControlPlane, let members = EtcdMembers(context) else { return reply }
+    guard request.isControlPlane, !request.isTrial, let members = EtcdMembers(context) else { return reply }
     var reply = reply
     reply.etcdMembers = try await members.add(request.name, at: reply.etcdAddress)
     let disk = StateFiles(state: context.folders.state, paths: [])
@@ -48,6 +49,18 @@ extension NodeServer {
     let address = EtcdRecord.address(host: request.etcdHost.isEmpty ? caller : request.etcdHost, port: port)
     try NodeNames.check(addresses: [address], field: "etcd_host")
     return address
+  }
+
+  /// Throws unless this host reaches the port of a new member, and returns the members that the new one has to reach.
+  private func trialReply(to request: Link.JoinRequest, _ call: GRPCContext) async throws -> Link.JoinReply {
+    guard request.isControlPlane, let members = EtcdMembers(context) else { return Link.JoinReply() }
+    let address = try memberAddress(request, call)
+    if let problem = await EtcdPorts.problem(reaching: address, on: group) {
+      throw APIError(
+        .failedPrecondition,
+        "the leader cannot reach this host at \(address): \(problem); open that TCP port, or join with --address HOST")
+    }
+    return Link.JoinReply(etcdMembers: try await members.voters(except: request.name))
   }
 
   private func enrol(_ request: Link.JoinRequest, _ call: GRPCContext) async throws -> Link.JoinReply {
@@ -84,7 +97,9 @@ extension NodeServer {
       throw APIError(.alreadyExists, "node \(name) is still being removed; try again when it is gone")
     }
     // The same machine again: the answer was lost, or it needs a new certificate or address.
-    if let present, present.status.only(.key, .role) == V1.Node.Status(status).only(.key, .role) { return reply }
+    if let present, present.status.only(.key, .role) == V1.Node.Status(status).only(.key, .role) {
+      return request.isTrial ? try await trialReply(to: request, call) : reply
+    }
     guard token.usesLeft > 0 else { throw refusal }
     var writes = [token.use]
     if var declared = present {
@@ -101,6 +116,7 @@ extension NodeServer {
     } else {
       writes.append(.create(NodeRecord.new(name, labels: token.labels, status: status)))
     }
+    guard !request.isTrial else { return try await trialReply(to: request, call) }
     _ = try await store.transaction(writes)
     record("joined", name, by: token.creator, from: call)
     return reply

@@ -22,9 +22,10 @@ struct NodeServer: Link.ClusterService {
   let authority: LinkAuthority
   let roster: Roster
   let links: NodeLinks
+  let group: EventLoopGroup
   private let logger = Logger("cluster")
 
-  func bind(on group: EventLoopGroup) throws -> HTTPServer {
+  func bind() throws -> HTTPServer {
     var configuration = HTTPServerConfiguration()
     // Each stream has a connection of its own, which is used again when the stream is reset.
     configuration.limits.http2.concurrentStreams = 8
@@ -132,6 +133,9 @@ struct NodeServer: Link.ClusterService {
     let name = node.metadata.name
     do {
       let number = try negotiate(hello.protocolMin, hello.protocolMax, version: hello.version)
+      guard hello.storeProblem.isEmpty || peer == .worker(name) else {
+        throw APIError(.failedPrecondition, String(hello.storeProblem.prefix(500)))
+      }
       var facts = try hello.facts(role: peer == .worker(name) ? .worker : .follower, address: address.host)
       facts.protocol = Int64(number)
       let isAhead = hello.epoch > node.status.epoch

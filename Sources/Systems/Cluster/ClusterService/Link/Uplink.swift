@@ -145,7 +145,8 @@ final class Uplink: Sendable {
         refusal?.message ?? (problems.isEmpty ? "no other control plane is known" : problems.joined(separator: "; ")))
       if refusal?.code == .notFound, authority == nil { await endRemovedWork(kinds) }
       failures += 1
-      let pause = Backoff(first: .milliseconds(100), last: .seconds(refusal == nil ? 2 : 10)).delay(failures: failures)
+      let mayPassSoon = refusal == nil || storeProblem != nil
+      let pause = Backoff(first: .milliseconds(100), last: .seconds(mayPassSoon ? 2 : 10)).delay(failures: failures)
       try await withTimeout(pause * Double.random(in: 0.5...1), redialled)
     }
   }
@@ -165,6 +166,30 @@ final class Uplink: Sendable {
     state.update { $0.hasSynced = true }
   }
 
+  // MARK: A follower without etcd
+
+  /// Why this follower cannot read the store, or `nil` if it can.
+  ///
+  /// It then learns of no new, changed or deleted workloads, so it must not count as connected.
+  private var storeProblem: String? {
+    guard context.store.etcd?.isDown == true else { return nil }
+    let name = state.value.saved.name
+    return ManagedEtcd.failure.map { "the etcd member of \(name) does not run: \($0)" } ?? "\(name) cannot reach etcd"
+  }
+
+  /// Throws once the store has been down for the timeout of a session, which outlasts an election or a restart of etcd.
+  @Sendable private func untilStoreIsLost() async throws {
+    var lastAnswer = ContinuousClock.now
+    while true {
+      try await Task.sleep(for: .seconds(1))
+      guard let problem = storeProblem else {
+        lastAnswer = .now
+        continue
+      }
+      if lastAnswer + settings.timeout < .now { throw APIError(.unavailable, problem) }
+    }
+  }
+
   // MARK: One session
 
   private func hold(
@@ -177,6 +202,7 @@ final class Uplink: Sendable {
       var hello = hello
       hello.epoch = state.value.saved.worker?.epoch ?? 0
       hello.sendsDigests = mirror != nil
+      hello.storeProblem = storeProblem ?? ""
       outbox.post(Link.Up(body: .hello(hello)))
       var jobs: [Job] = [
         {
@@ -210,6 +236,7 @@ final class Uplink: Sendable {
         },
       ]
       if let mirror { jobs += [mirror.follow, mirror.untilIncomplete, { try await mirror.report(to: outbox) }] }
+      if context.store.isShared { jobs.append(untilStoreIsLost) }
       try await race(on: globalConcurrentExecutor, jobs)
     }
   }

@@ -65,6 +65,23 @@ struct EtcdMembers: Sendable {
       + "start it, or `aether node remove \(absent)`"
   }
 
+  /// Returns the peer URLs of the voting members by their names, except that of one control plane.
+  func voters(except name: String) async throws -> [String: String] {
+    var peerURLs: [String: String] = [:]
+    for member in try await etcd.client.listMembers() where !member.isLearner && member.name != name {
+      peerURLs[member.name] = member.peerUrls.first
+    }
+    return peerURLs
+  }
+
+  /// Returns the address of this daemon's Node API on the host at which the other members reach its own.
+  func ownNodeAddress() throws(APIError) -> String? {
+    guard let record = try EtcdRecord.read(in: context.folders.state), !record.hasLostAddress,
+      let member = NodeNames.hostAndPort(record.address)
+    else { return nil }
+    return EtcdRecord.address(host: member.host, port: member.port - 1)
+  }
+
   /// Adds a control plane as a learner, unless that has been done before.
   ///
   /// - Returns: The peer URLs of all members by their names, which the new member needs for its first start.
@@ -155,11 +172,19 @@ struct EtcdMembers: Sendable {
   func status() async -> JSON {
     let members = ((try? await etcd.client.listMembers()) ?? []).sorted { $0.name < $1.name }
     let items = members.map { member -> JSON in
-      let address = (member.peerUrls.first ?? "").trimmingPrefix("https://")
-      return ["name": .string(member.name), "address": .string(String(address)), "learner": .bool(member.isLearner)]
+      let address = EtcdRecord.address(inPeerURL: member.peerUrls.first ?? "")
+      return ["name": .string(member.name), "address": .string(address), "learner": .bool(member.isLearner)]
     }
     let status: JSON = ["members": .array(items), "quorum": .bool(!etcd.isDown)]
-    return status.with(["warning": Self.warning(voterCount: members.count(where: { !$0.isLearner })).map(JSON.string)])
+    let warning = addressWarning ?? Self.warning(voterCount: members.count(where: { !$0.isLearner }))
+    let failure = etcd.isDown ? ManagedEtcd.failure : nil
+    return status.with(["warning": warning.map(JSON.string), "failure": failure.map(JSON.string)])
+  }
+
+  private var addressWarning: String? {
+    guard let record = try? EtcdRecord.read(in: context.folders.state), record.hasLostAddress else { return nil }
+    return "this host no longer has the address of its etcd member, \(record.address); "
+      + "run `aether node init --address HOST`"
   }
 
   private static func warning(voterCount: Int) -> String? {

@@ -1,4 +1,5 @@
 import Crypto
+import Identity
 import JSON
 import Model
 import Net
@@ -32,12 +33,26 @@ struct EtcdRecord: Sendable, Equatable {
   var initialMembers: [String: String] = [:]
   /// Whether the store may still list control planes that are not members, after a recovery or a restore.
   var hasLostPlanes = false
+  /// Whether an interface of the host had ``address`` when it was chosen. A name or the address of a NAT has not.
+  var isAddressLocal = false
 
+  /// Whether the host has been renumbered, or the state was restored on another one.
+  var hasLostAddress: Bool { isAddressLocal && !Self.isLocal(address) }
   var peerURL: String { Self.peerURL(of: address) }
   /// Where the member listens for its own daemon, which is its only client.
   var clientAddress: SocketAddress { .loopback(port: listen.port + 1) }
 
   static func peerURL(of address: String) -> String { "https://" + address }
+
+  static func address(inPeerURL url: String) -> String { String(url.trimmingPrefix("https://")) }
+
+  /// Returns whether the host of a `HOST:PORT` is an IP address of this machine.
+  static func isLocal(_ address: String) -> Bool {
+    guard let host = NodeNames.hostAndPort(address)?.host, let name = try? SubjectAltName.ip(address: host) else {
+      return false
+    }
+    return ServerNames.ofMachine().contains(name)
+  }
 
   /// Joins a host and a port, with brackets around an IPv6 address.
   static func address(host: String, port: UInt16) -> String {
@@ -93,14 +108,15 @@ extension EtcdRecord {
     self.init(
       name: name, address: address, listen: listen, phase: phase,
       initialMembers: [String: String](labels: json["initialMembers"]),
-      hasLostPlanes: json["hasLostPlanes"]?.boolValue ?? false)
+      hasLostPlanes: json["hasLostPlanes"]?.boolValue ?? false,
+      isAddressLocal: json["isAddressLocal"]?.boolValue ?? false)
   }
 
   var json: JSON {
     [
       "name": .string(name), "address": .string(address), "listen": .string(listen.description),
       "phase": .string(phase.rawValue), "initialMembers": JSON(labels: initialMembers),
-      "hasLostPlanes": .bool(hasLostPlanes),
+      "hasLostPlanes": .bool(hasLostPlanes), "isAddressLocal": .bool(isAddressLocal),
     ]
   }
 }

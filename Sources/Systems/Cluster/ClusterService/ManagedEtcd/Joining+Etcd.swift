@@ -3,6 +3,8 @@ import Crypto
 import Etcd
 import EtcdStore
 import Gateway
+import HTTPServer
+import Identity
 import JSON
 import Model
 import Net
@@ -37,6 +39,27 @@ extension Joining {
     return listen.with(port: listen.port + 1)
   }
 
+  /// Returns the address at which a new control plane listens if it needs IPv6, or `nil` for the usual one.
+  ///
+  /// - Parameter host: Where the others reach it. Without that, it needs IPv6 if it has only such addresses.
+  static func ipv6Listener(reachedAt host: String?) -> String? {
+    let listener = "[::]:7444"
+    if let host, host.contains(":") { return listener }
+    let addresses = ServerNames.ofMachine().compactMap { name -> [UInt8]? in
+      guard case .ip(let bytes) = name, bytes[0] != 127, bytes[0] != 0 else { return nil }
+      return bytes
+    }
+    return !addresses.isEmpty && addresses.allSatisfy { $0.count == 16 } ? listener : nil
+  }
+
+  private static func memberAddress(host: String, port: UInt16) throws(APIError) -> String {
+    let address = EtcdRecord.address(host: host, port: port)
+    guard NodeNames.hostAndPort(address) != nil else {
+      throw .invalid("address", "is \"\(host.prefix(80))\"", accepted: "a host name or an IP address, without a port")
+    }
+    return address
+  }
+
   // MARK: The first member
 
   /// Makes this host a control plane that runs the first member, or changes the address of the member that it has.
@@ -47,18 +70,21 @@ extension Joining {
     let state = context.folders.state
     let present = try EtcdRecord.read(in: state)
     try checkInitialization(name: name, listen: listen, isManaged: present != nil)
+    let listen = listen ?? (node == nil ? Self.ipv6Listener(reachedAt: host) : nil)
     let nodeListen = try ClusterSettings.listenAddress(listen ?? settings.listen, field: "listen")
     let peers = try Self.memberListener(beside: nodeListen)
-    let address = EtcdRecord.address(host: host ?? defaultHost(listeningAt: nodeListen), port: peers.port)
-    guard NodeNames.hostAndPort(address) != nil else {
+    let address = try Self.memberAddress(host: host ?? defaultHost(listeningAt: nodeListen), port: peers.port)
+    guard host?.contains(":") != true || nodeListen.host.contains(":") else {
       throw APIError.invalid(
-        "address", "is \"\((host ?? "").prefix(80))\"", accepted: "a host name or an IP address, without a port")
+        "address", "is an IPv6 address, but this control plane listens at \(nodeListen)",
+        accepted: "an IPv4 address, unless cluster.listen is such as [::]:7444")
     }
     if let present, host == nil || present.address == address { return (present, false) }
 
     let record = EtcdRecord(
       name: node?.name ?? name ?? NodeNames.ofMachine(), address: address, listen: peers,
-      phase: present == nil ? .founding : .member, hasLostPlanes: present?.hasLostPlanes ?? false)
+      phase: present == nil ? .founding : .member, hasLostPlanes: present?.hasLostPlanes ?? false,
+      isAddressLocal: EtcdRecord.isLocal(address))
     try await changing("to start etcd") { group in
       if present == nil { _ = try await checkForEtcd(listen: nodeListen, on: group) }
       if node == nil { try await requireFree(nodeListen, field: "listen", on: group) }
@@ -111,10 +137,42 @@ extension Joining {
   func describeMember(in request: inout Link.JoinRequest, _ wish: Wish, on group: EventLoopGroup) async throws {
     let listen = try ClusterSettings.listenAddress(settings.listen ?? wish.listen, field: "listen")
     request.etcdVersion = try await checkForEtcd(listen: listen, on: group)
-    request.etcdPort = UInt32(try Self.memberListener(beside: listen).port)
-    // Otherwise the leader takes the address from which this host connects.
-    if !settings.advertise.isEmpty || !["0.0.0.0", "::"].contains(listen.host) {
+    let port = try Self.memberListener(beside: listen).port
+    request.etcdPort = UInt32(port)
+    // Without a host, the leader takes the address from which this one connects.
+    if let host = wish.address {
+      _ = try Self.memberAddress(host: host, port: port)
+      request.etcdHost = host
+    } else if !settings.advertise.isEmpty || !["0.0.0.0", "::"].contains(listen.host) {
       request.etcdHost = defaultHost(listeningAt: listen)
+    }
+  }
+
+  /// Throws unless the leader reaches the port of this host's member, and this host reaches all voting members.
+  ///
+  /// A member that is added but cannot connect would leave this daemon without a store, and keep other hosts from joining.
+  ///
+  /// - Parameter trial: Sends the join request as a trial.
+  func requireConnections(
+    _ wish: Wish, on group: EventLoopGroup, trial: () async throws -> Link.JoinReply
+  ) async throws {
+    let listen = try ClusterSettings.listenAddress(settings.listen ?? wish.listen, field: "listen")
+    let listener = try HTTPServer.bind(Self.memberListener(beside: listen), group: group, streams: { _ in })
+    let members: [String: String]
+    do {
+      members = try await trial().etcdMembers
+    } catch {
+      await listener.shutdown(grace: .zero)
+      throw error
+    }
+    await listener.shutdown(grace: .zero)
+    for (name, peerURL) in members.sorted(by: { $0.key < $1.key }) {
+      let address = EtcdRecord.address(inPeerURL: peerURL)
+      guard let problem = await EtcdPorts.problem(reaching: address, on: group) else { continue }
+      throw APIError(
+        .failedPrecondition,
+        "this host cannot reach the etcd member \(name) at \(address): \(problem); open that TCP port, or if the "
+          + "address is wrong, run `aether node init --address HOST` on \(name)")
     }
   }
 
@@ -126,7 +184,7 @@ extension Joining {
     let listen = try ClusterSettings.listenAddress(settings.listen ?? wish.listen, field: "listen")
     let record = EtcdRecord(
       name: name, address: reply.etcdAddress, listen: try Self.memberListener(beside: listen), phase: .joining,
-      initialMembers: reply.etcdMembers)
+      initialMembers: reply.etcdMembers, isAddressLocal: EtcdRecord.isLocal(reply.etcdAddress))
     try await Thread.attempt(name: "cluster") {
       let disk = StateFiles(state: state, paths: [])
       for path in Self.authorityFiles { try disk.write(Secret(reply.files[path] ?? []), to: path, mode: 0o600) }

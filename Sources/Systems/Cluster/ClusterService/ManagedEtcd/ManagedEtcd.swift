@@ -7,6 +7,7 @@ import Logging
 import Model
 import Net
 import Store
+import Synchronization
 import System
 
 /// Starts and supervises the etcd member of a control plane (docs/internals/cluster.md). It runs before the store is
@@ -17,6 +18,17 @@ public actor ManagedEtcd {
   /// How long a member that needs no other one may take to start.
   static let startTime = Duration.seconds(60)
   private static let checkInterval = Duration.milliseconds(500)
+  /// After a process has run this long, the failure of the previous one no longer explains an outage.
+  private static let settleTime = Duration.seconds(20)
+  /// On a full disk, a starting member may use this much of the daemon's reserve, for this long.
+  private static let borrowedBytes: Int64 = 8 << 20
+  private static let borrowTime = Duration.seconds(15)
+  /// The daemon needs the rest of the reserve itself.
+  private static let reserveLevelMin = 0.4
+  private static let lastFailure = Mutex<String?>(nil)
+
+  /// Why the member of this daemon has recently ended, or cannot start.
+  static var failure: String? { lastFailure.withLock { $0 } }
 
   let state: String
   let folder: EtcdFolder
@@ -188,11 +200,14 @@ public actor ManagedEtcd {
   private func supervise() async {
     var backoff = Backoff(first: Self.checkInterval, last: .seconds(10))
     var pause = Self.checkInterval
+    var runningSince = ContinuousClock.now
     while (try? await Task.sleep(for: pause)) != nil {
       if process?.isRunning == true {
         backoff.reset()
+        if runningSince + Self.settleTime < .now { Self.lastFailure.withLock { $0 = nil } }
       } else {
         await startIfEnded()
+        runningSince = .now
       }
       pause = backoff.next()
     }
@@ -203,13 +218,27 @@ public actor ManagedEtcd {
     guard !isStopped, process?.isRunning != true else { return }
     if folder.wasRemoved { await leaveCluster() }
     if process.take() != nil {
-      logger.error("etcd has ended; starting it again", ["cause": .string(folder.lastProblem)])
+      let cause = folder.lastProblem
+      noteFailure(cause)
+      logger.error("etcd has ended; starting it again", ["cause": .string(cause)])
     }
+    // etcd ends when its database cannot grow. Without it, nothing could be deleted to make room.
+    let needsReserve = DiskSpace(at: state)?.isFull == true && DiskReserve.level > Self.reserveLevelMin
+    let giveBack = needsReserve ? DiskReserve.borrow(Self.borrowedBytes) : nil
+    defer { giveBack?() }
     do {
       process = try EtcdProcess.start(record, as: record.phase, in: folder)
+      if needsReserve { _ = await answers(within: Self.borrowTime) }
     } catch {
+      noteFailure((error as? APIError)?.message ?? "\(error)")
       logger.error("cannot start etcd", ["error": .init(error)])
     }
+  }
+
+  private func noteFailure(_ cause: String) {
+    // On a full disk, etcd cannot even log why it ends.
+    let failure = DiskSpace(at: state)?.isFull == true ? "the disk of \(state) is full" : cause
+    Self.lastFailure.withLock { $0 = failure }
   }
 
   /// Ends this daemon after the other members have removed this one. Its next start says what to do.
