@@ -76,9 +76,14 @@ extension Translation {
       }
       add(mount)
     }
-    // Replicas keep these to themselves, in their writable layers.
-    for target in (image?.volumes ?? []).map({ Paths.resolved($0) })
-    where all[target] == nil && target != "/" && (service.replicas <= 1 || service["read_only"]?.flag == true) {
+    for target in (image?.volumes ?? []).map({ Paths.resolved($0) }) where all[target] == nil && target != "/" {
+      guard service.replicas <= 1 || service["read_only"]?.flag == true else {
+        findings.warn(
+          service.place,
+          "each replica starts with the image's files in its volume \(target), and loses changes when it is replaced; "
+            + "to keep or share them, mount a volume there")
+        continue
+      }
       add(Mount(fields: [.volume: anonymous(target, of: name, service), .target: .string(target)]))
     }
     mountsByService[name] = all.values.filter { !$0.has(.tmpfs) }

@@ -77,6 +77,18 @@ def wrong_mounts_are_explained(node):
 
 
 @scenario
+def replicas_do_not_get_the_volumes_of_their_image(node):
+    start(node)
+    node.sh("mkdir image; printf 'FROM box\\nVOLUME /data\\n' >image/Dockerfile; aether build -t keeper image")
+    compose = declare(node, {"app": IDLE | {"image": "keeper"}})
+    assert "each replica" not in node.result(f"{compose} up -d").stderr
+    node.sh(f"{compose} exec -T app touch /data/kept")
+    for command in ["up -d --scale app=2", "scale app=3"]:
+        assert "each replica starts with the image's files in its volume /data" in node.result(f"{compose} {command}").stderr
+    node.sh(f"{compose} up -d; {compose} exec -T app ls /data/kept")
+
+
+@scenario
 def volumes_that_stand_for_directories(node):
     start(node)
     node.sh("mkdir photos")
