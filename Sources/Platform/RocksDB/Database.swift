@@ -71,7 +71,8 @@ public final class Database: @unchecked Sendable {
     let needed = 512 << 10
     var status = statvfs()
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-    guard let folder = [path, parent].first(where: { statvfs($0, &status) == 0 }) else { return }
+    let folder = access(path, F_OK) == 0 ? path : parent
+    guard statvfs(folder, &status) == 0 else { return }
     let free = status.f_bavail * status.f_frsize
     guard free < needed else { return }
     // Root may use more blocks, but not all that are reported as free, since ext4 keeps some for itself.
