@@ -31,6 +31,8 @@ FACTOR = 10
 TOLERANCE = 1.5
 # This is longer than two heartbeats of every agent.
 IDLE_SECONDS = 65
+# The average share of the agents that are connected, and send heartbeats, during each phase.
+CONNECTED_SHARE = {"start": 0.5, "sessions": 1, "restart": 0.5, "delete": 0.5}
 
 
 @dataclasses.dataclass
@@ -177,15 +179,16 @@ def wait_for_quiet(meter):
 
 
 def own_cpu_seconds(costs, phase):
-    """Returns the CPU time of a phase. That of the sessions leaves out the heartbeats, which the idle phase measures.
+    """Returns the CPU time of a phase without that of the heartbeats during it, which the idle phase measures.
 
-    All agents send heartbeats throughout the sessions. Ten times as many sessions take this host ten times as long, so
-    the heartbeats would count a hundred times although they grow linearly.
+    Ten times as many agents keep this host busy for ten times as long. Their heartbeats would so count a hundred times,
+    although they cost the same per agent and second.
     """
     cost = costs[phase]
-    if phase != "sessions":
+    if phase == "idle":
         return cost.cpu_seconds
-    return cost.cpu_seconds - cost.seconds * costs["idle"].cpu_seconds / costs["idle"].seconds
+    idle_cores = costs["idle"].cpu_seconds / costs["idle"].seconds
+    return cost.cpu_seconds - cost.seconds * idle_cores * CONNECTED_SHARE[phase]
 
 
 def pod_uids(cluster):
