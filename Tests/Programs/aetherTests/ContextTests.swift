@@ -36,11 +36,11 @@ import Testing
     ]
     for context in all { contexts.put(context) }
     contexts.current = "null"
-    try contexts.save()
+    try ContextFile.update { $0 = contexts }
     #expect(try ContextFile.load() == contexts)
     #expect(try ContextFile.load().contexts == all)
     contexts.put(Context(name: "local", server: "https://other"))
-    try contexts.save()
+    try ContextFile.update { $0 = contexts }
     #expect(try ContextFile.load().contexts.map(\.server) == ["https://other", "https://[::1]:1", "http://h"])
     // The file contains tokens.
     let attributes = try FileManager.default.attributesOfItem(atPath: file)
