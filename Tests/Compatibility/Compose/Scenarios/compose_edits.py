@@ -84,7 +84,10 @@ def replicas_do_not_get_the_volumes_of_their_image(node):
     assert "each replica" not in node.result(f"{compose} up -d").stderr
     node.sh(f"{compose} exec -T app touch /data/kept")
     for command in ["up -d --scale app=2", "scale app=3"]:
-        assert "each replica starts with the image's files in its volume /data" in node.result(f"{compose} {command}").stderr
+        assert (
+            "each replica starts with the image's files in its volume /data"
+            in node.result(f"{compose} {command}").stderr
+        )
     node.sh(f"{compose} up -d; {compose} exec -T app ls /data/kept")
 
 
