@@ -203,6 +203,7 @@ def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> lis
         Job("wasm", ["scripts/build-wasm"]),
         Job("server-image", ["scripts/testing/server-image"]),
         Job("debian-image", ["scripts/testing/debian-image"]),
+        Job("postgres-image", ["scripts/testing/debian-image", "postgres"], ["debian-image"]),
         Job("debian-root", ["scripts/testing/debian-root"]),
         Job("home-assistant", ["scripts/dependencies/setup-home-assistant"]),
         Job("llama", ["scripts/dependencies/setup-llama"]),

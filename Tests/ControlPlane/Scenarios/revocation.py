@@ -141,7 +141,8 @@ def what_a_member_of_a_team_has_derived(node):
     ada, bob = User(node, "ada"), User(node, "bob")
     node.sh("aether user team ada shop; aether user team bob shop")
     name = ada.call("POST", "/e2b/sandboxes", {"templateID": "base", "timeout": 600}, 201)["sandboxID"]
-    node.sh(f"aether --owner shop agent exec {name} -- sh -c 'echo hello >/tmp/index.html; busybox httpd -p 8000 -h /tmp'")
+    serve = f"aether --owner shop agent exec {name} -- sh -c 'echo hello >/tmp/index.html; busybox httpd -p 8000 -h /tmp'"
+    node.sh(serve)
 
     def derive(user):
         sandbox = user.call("POST", f"/e2b/sandboxes/{name}/connect", {"timeout": 600})["envdAccessToken"]
@@ -156,7 +157,11 @@ def what_a_member_of_a_team_has_derived(node):
 
     hers, his = derive(ada), derive(bob)
     same([hers("a"), his("b")], [[True] * 3] * 2)
-    node.sh("aether user remove bob; aether user add bob --team shop")
+    node.sh("aether user remove bob")
+    # The sandbox restarts, to end whatever he has started in it.
+    until(lambda: node.result(f"aether --owner shop agent exec {name} -- sh -c 'pidof busybox || echo ended'").stdout == "ended\n")
+    node.sh(serve)
+    node.sh("aether user add bob --team shop")
     same([hers("c"), his("d")], [[True] * 3, [False] * 3])
 
 
