@@ -17,6 +17,9 @@ for url, body in json.load(sys.stdin):
                 status, text = response.status, response.read().decode()
         except urllib.error.HTTPError as error:
             status, text = error.code, error.read().decode()
+            # The proxy outlives a killed daemon by a moment, and fails the requests that were in flight.
+            if status == 502 and "the process that does this has ended" in text:
+                continue
         except Exception:  # noqa: BLE001
             # The daemon is down, or has broken the answer off.
             time.sleep(0.1)
