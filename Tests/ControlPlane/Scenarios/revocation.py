@@ -163,6 +163,9 @@ def what_a_member_of_a_team_has_derived(node):
     node.sh(serve)
     node.sh("aether user add bob --team shop")
     same([hers("c"), his("d")], [[True] * 3, [False] * 3])
+    # The access also ends for a user who is added again at once.
+    node.sh("aether user remove ada; aether user add ada --team shop")
+    same(hers("e"), [False] * 3)
 
 
 @scenario
