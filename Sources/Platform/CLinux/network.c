@@ -6,6 +6,7 @@
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
@@ -76,7 +77,36 @@ int clinux_enable_in(int network, const char *path) {
   return status;
 }
 
+// Returns whether the process behind the pidfd exits in time. A signal restarts the wait.
+static int exits_within(int pidfd, int timeout_ms) {
+  struct pollfd process = {.fd = pidfd, .events = POLLIN};
+  int count;
+  do count = poll(&process, 1, timeout_ms);
+  while (count < 0 && errno == EINTR);
+  return count > 0;
+}
+
+// Kills and reaps a child that does not exit in time, and then returns ETIMEDOUT. Otherwise it returns 0.
+static int enforce_timeout(pid_t pid, int timeout_ms) {
+  // A process that waits in the kernel can survive SIGKILL, so the wait after the signal is limited too.
+  const int kill_timeout_ms = 2000;
+  int pidfd = clinux_pidfd_open(pid);
+  // Without a free descriptor, the caller waits without a limit.
+  if (pidfd < 0) return 0;
+  int is_late = !exits_within(pidfd, timeout_ms);
+  if (is_late) {
+    kill(pid, SIGKILL);
+    if (exits_within(pidfd, kill_timeout_ms)) waitpid(pid, NULL, 0);
+  }
+  close(pidfd);
+  return is_late ? ETIMEDOUT : 0;
+}
+
 int clinux_run_in(int network, const char *path, char *const *arguments, int input, int *output) {
+  return clinux_run_within(network, path, arguments, input, output, -1);
+}
+
+int clinux_run_within(int network, const char *path, char *const *arguments, int input, int *output, int timeout_ms) {
   static char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", NULL};
   posix_spawn_file_actions_t actions;
   posix_spawnattr_t attributes;
@@ -104,6 +134,7 @@ int clinux_run_in(int network, const char *path, char *const *arguments, int inp
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
   leave(network, home);
+  if (!error && timeout_ms >= 0) error = enforce_timeout(pid, timeout_ms);
   int status = 0;
   while (!error && waitpid(pid, &status, 0) < 0)
     if (errno != EINTR) error = errno;

@@ -6,6 +6,8 @@ import Glibc
 public enum PacketFilter {
   /// The path of the program; nil if the package `nftables` is missing.
   public static let program: String? = ["/usr/sbin/nft", "/sbin/nft", "/usr/bin/nft"].first { access($0, X_OK) == 0 }
+  /// Callers hold the lock of the node's networks, so a run that hangs must end. A killed run commits all or nothing.
+  private static let timeoutMilliseconds: Int32 = 120_000
 
   /// Executes commands atomically.
   ///
@@ -61,7 +63,11 @@ public enum PacketFilter {
     let words = ([program] + arguments).map { strdup($0) } + [nil]
     defer { for word in words { free(word) } }
     var output: Int32 = -1
-    let status = try check(clinux_run_in(namespace ?? -1, program, words, source.raw, &output), "start", program)
+    let result = clinux_run_within(namespace ?? -1, program, words, source.raw, &output, timeoutMilliseconds)
+    guard result != -ETIMEDOUT else {
+      throw SystemError("nft", "it was killed after \(timeoutMilliseconds / 1000) seconds", errno: ETIMEDOUT)
+    }
+    let status = try check(result, "start", program)
     let target = FileDescriptor(owning: output)
     return (status, String(decoding: try target.readAll(limit: 64 << 20), as: UTF8.self))
   }

@@ -4,6 +4,7 @@ import System
 
 /// The filter tables of iptables-legacy, which nft neither lists nor reports changes of.
 enum LegacyTables {
+  private static let timeoutMilliseconds: Int32 = 120_000
   private static let nftFields: [Substring: String] = [
     "-i": "iifname", "-o": "oifname", "-s": "saddr", "-d": "daddr", "--ctstate": "state", "--state": "state",
   ]
@@ -26,7 +27,7 @@ enum LegacyTables {
     let arguments = command.map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     var raw: Int32 = -1
-    let status = clinux_run_in(-1, "/bin/sh", arguments, STDIN_FILENO, &raw)
+    let status = clinux_run_within(-1, "/bin/sh", arguments, STDIN_FILENO, &raw, timeoutMilliseconds)
     guard status >= 0 else { throw SystemError("start", program, errno: -status) }
     let output = FileDescriptor(owning: raw)
     guard status == 0 else { throw SystemError("run", program, errno: status == 127 ? ENOENT : EIO) }

@@ -86,6 +86,8 @@ int clinux_enable_in(int network, const char *path);  // writes 1 to a file belo
 // Runs a program until it ends. Returns its exit code, or 128 plus the signal number; `*output` is a file with all its
 // output.
 int clinux_run_in(int network, const char *path, char *const *arguments, int input, int *output);
+// Does the same, but kills a program that runs longer than the timeout, and returns -ETIMEDOUT. -1 means no limit.
+int clinux_run_within(int network, const char *path, char *const *arguments, int input, int *output, int timeout_ms);
 // `count`: 4 or 16 bytes of address.
 int clinux_bind_address(int fd, const uint8_t *address, int count, uint16_t port);
 int clinux_connect_address(int fd, const uint8_t *address, int count, uint16_t port);  // also 0 when in progress
