@@ -35,15 +35,28 @@ public struct HostFunction {
   }
 }
 
+/// The start of a block of translated code, which the first instruction follows.
+///
+/// These fields are not in ``FunctionRecord``, so that a function without code takes no RAM for them.
+struct CodeHeader {
+  /// `nil` in the header that all untranslated functions share.
+  var function: UnsafeMutablePointer<FunctionRecord>?
+  var frameBytes: Int32
+  /// The fuel for a call.
+  var cost: Int32
+
+  /// Returns the header of the code that begins with the instruction at `entry`.
+  @_transparent static func before(_ entry: UnsafeRawPointer) -> UnsafePointer<CodeHeader> {
+    entry.assumingMemoryBound(to: CodeHeader.self) - 1
+  }
+}
+
 struct FunctionRecord {
   var type: UnsafeMutablePointer<FunctionType>
   /// `nil` for a function of the host.
   var instance: UnsafeMutablePointer<InstanceRecord>?
   /// The first instruction, or the ``HostFunction``. See `Store.markUntranslated` for a function without code.
   var entry: UnsafeRawPointer
-  var frameBytes: Int32 = 0
-  /// The fuel for a call.
-  var cost: Int32 = 0
   /// Holds ``position`` above the bit of ``isDeclared``, because a large module has hundreds of these records.
   var packedFields: UInt32 = 0
 

@@ -35,7 +35,7 @@
     case .call:
       let function = r.address(2, of: FunctionRecord.self)
       guard r.enter(function, words: 2 + Registers.addressWords, machine) else { break running }
-      fuel &-= Int(truncatingIfNeeded: function.pointee.cost)
+      fuel &-= r.callCost
       if _slowPath(fuel < 0) { break running }
     case .callIndirect:
       let (index, table) = (r.get(2, UInt32.self), r.address(3, of: TableRecord.self))
@@ -46,7 +46,7 @@
         function.pointee.instance == machine.pointee.instance,
         r.enter(function, words: 3 + 2 * Registers.addressWords, machine)
       else { break running }
-      fuel &-= Int(truncatingIfNeeded: function.pointee.cost)
+      fuel &-= r.callCost
       if _slowPath(fuel < 0) { break running }
     case .callHost:
       let host = r.address(2, of: HostFunction.self).pointee

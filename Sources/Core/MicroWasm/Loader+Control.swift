@@ -57,14 +57,14 @@ extension Loader {
     let cleared = max(0, unassigned.last - unassigned.first + 1)
     (code[1], code[2]) = (UInt16(unassigned.first), UInt16(cleared))
     let first = cleared == 0 ? 3 : 0
-    // A block of code begins with the address of its function.
-    let codeBlock = try heap.code(MemoryLayout<UInt>.size + (code.count - first) * 2)
-    codeBlock.storeBytes(of: function, as: UnsafeMutablePointer<FunctionRecord>.self)
-    let entry = codeBlock + MemoryLayout<UInt>.size
+    let header = CodeHeader(
+      function: function, frameBytes: Int32((locals.count + operandsMax + 1) * 8),
+      cost: Int32(clamping: (code.count + cleared) * 2))
+    let codeBlock = try heap.code(MemoryLayout<CodeHeader>.stride + (code.count - first) * 2)
+    codeBlock.initializeMemory(as: CodeHeader.self, repeating: header, count: 1)
+    let entry = codeBlock + MemoryLayout<CodeHeader>.stride
     entry.copyMemory(from: code.address(first), byteCount: (code.count - first) * 2)
     function.pointee.entry = UnsafeRawPointer(entry)
-    function.pointee.frameBytes = Int32((locals.count + operandsMax + 1) * 8)
-    function.pointee.cost = Int32(clamping: (code.count + cleared) * 2)
   }
 
   // MARK: Blocks

@@ -133,14 +133,17 @@ struct Registers {
     _ function: UnsafeMutablePointer<FunctionRecord>, words: Int, _ machine: UnsafeMutablePointer<Machine>
   ) -> Bool {
     let (callee, record) = (slot(1), machine.pointee.returns - 1)
-    let end = UInt(bitPattern: callee + Int(truncatingIfNeeded: function.pointee.frameBytes))
+    let entry = function.pointee.entry
+    let end = UInt(bitPattern: callee + Int(truncatingIfNeeded: CodeHeader.before(entry).pointee.frameBytes))
     if _slowPath(end > UInt(bitPattern: record)) { return false }
     if _slowPath(UInt(bitPattern: record) < UInt(bitPattern: machine.pointee.returnsLimit)) { return false }
     record.pointee = ReturnRecord(next: next + words &* 2, frame: frame)
     machine.pointee.returns = record
-    (next, frame) = (function.pointee.entry, callee)
+    (next, frame) = (entry, callee)
     return true
   }
+  /// The fuel for the call of the function that has just been entered.
+  @_transparent var callCost: Int { Int(truncatingIfNeeded: CodeHeader.before(next).pointee.cost) }
   @_transparent mutating func leave(_ machine: UnsafeMutablePointer<Machine>) {
     let record = machine.pointee.returns
     (next, frame) = (record.pointee.next, record.pointee.frame)

@@ -18,7 +18,7 @@ extension Store {
   /// are next called. It may be called at any time, even by a host function or by the store's own allocator.
   public func discardCode() {
     heap.releaseCode { block in
-      let function = block.load(as: UnsafeMutablePointer<FunctionRecord>.self)
+      guard let function = block.load(as: CodeHeader.self).function else { return false }
       guard function.pointee.instance?.pointee.source != nil, function != entering, !isActive(block) else {
         return false
       }
@@ -43,8 +43,7 @@ extension Store {
   /// Gives a function a frame that fits no stack. The loop then leaves its calls to ``step()``, without a check of
   /// its own.
   func markUntranslated(_ function: UnsafeMutablePointer<FunctionRecord>) {
-    function.pointee.entry = UnsafeRawPointer(machine)
-    function.pointee.frameBytes = Int32(clamping: stackBytesMax + 8)
+    function.pointee.entry = untranslatedEntry
   }
 
   /// Translates a function unless it has its code, and enlarges the stack if the frame at `start` needs that.
@@ -53,12 +52,12 @@ extension Store {
   func prepare(_ function: UnsafeMutablePointer<FunctionRecord>, frameAt start: UnsafeMutableRawPointer) -> Trap? {
     entering = function
     defer { entering = nil }
-    if function.pointee.entry == UnsafeRawPointer(machine) {
+    if function.pointee.entry == untranslatedEntry {
       do throws(LoadError) { try translate(function) } catch {
         return error == .outOfMemory || error == .heapLimit ? .noRoomForCode : .unreadableCode
       }
     }
-    growStack(toHold: start - stack + Int(function.pointee.frameBytes))
+    growStack(toHold: start - stack + Int(CodeHeader.before(function.pointee.entry).pointee.frameBytes))
     return nil
   }
 

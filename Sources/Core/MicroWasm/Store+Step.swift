@@ -107,7 +107,7 @@ extension Store {
       guard r.enter(function, words: words, machine) else { return .trapped(.stackExhausted) }
     }
     (machine.pointee.next, machine.pointee.frame) = (r.next, r.frame)
-    charge(Int(function.pointee.cost))
+    charge(r.callCost)
     return nil
   }
 

@@ -20,6 +20,8 @@ public final class Store {
   private(set) var stack: UnsafeMutableRawPointer
   private(set) var stackBytes: Int
   let stackBytesMax: Int
+  /// The entry of all functions without code. Its header has a frame that fits no stack, and no instruction follows.
+  let untranslatedEntry: UnsafeRawPointer
   /// The size of the largest function in the modules.
   var largestFunctionBytes = 0
   /// The function that is about to be called, whose code must not be discarded.
@@ -46,6 +48,8 @@ public final class Store {
     stack = try heap.bytes(stackBytes, of: 1)
     stubs = try heap.bytes(32, of: 1)
     valueTypes = try heap.allocate(32)
+    let noCode = CodeHeader(function: nil, frameBytes: Int32(clamping: stackBytesMax + 8), cost: 0)
+    untranslatedEntry = UnsafeRawPointer(try heap.new(noCode) + 1)
     let returns = (stack + stackBytes).assumingMemoryBound(to: ReturnRecord.self)
     let memory = try heap.new(MemoryRecord())
     machine = try heap.new(Machine(next: stubs, frame: stack, returns: returns, returnsLimit: returns, memory: memory))
