@@ -84,6 +84,9 @@ final class HostCore {
       } else {
         try add(spec, record, lastRun, at: now)
       }
+    } catch .foreignSnapshot, .inconsistentSnapshot, .notASnapshot {
+      // Starting from the beginning would overwrite a state that another version may still be able to read.
+      throw .unusableSnapshot
     } catch {
       throw HostError(error)
     }
@@ -142,6 +145,15 @@ final class HostCore {
     inbox += automaton.takeDeliveries()
   }
 
+  /// Returns the specification that ran when a record was made.
+  ///
+  /// - Returns: `nil` for an edited automaton whose record is too old to say what ran. It starts from the beginning.
+  private static func spec(before spec: HostedSpec, in record: SnapshotRecord) throws(EngineError) -> HostedSpec? {
+    guard let definition = record.definition else { return record.revision == spec.revision ? spec : nil }
+    guard let before = definition.spec(before: spec, revision: record.revision) else { throw .foreignSnapshot }
+    return before
+  }
+
   private func add(
     _ spec: HostedSpec, _ record: SnapshotRecord?, _ lastRun: UInt32, at now: Int64
   ) throws(EngineError) {
@@ -149,23 +161,14 @@ final class HostCore {
     var continued: HostedAutomaton?
     // The state in the snapshot is already on disk.
     var isRecorded = false
-    if let record,
-      let before = record.definition?.spec(before: spec, revision: record.revision)
-        ?? (record.revision == spec.revision ? spec : nil)
-    {
-      do throws(EngineError) {
-        let restored = try HostedAutomaton(
-          before, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
-        let next = try edited(restored, spec, at: now)
-        isRecorded =
-          try !next.continueFromRecord(at: now) && record.revision == spec.revision && record.definition != nil
-        if before.isStopped != spec.isStopped { isRecorded = false }
-        continued = next
-      } catch .foreignSnapshot {
-        // Another version of this program wrote it: start from the beginning.
-      } catch .inconsistentSnapshot {
-        // This can also be caused by another version.
-      } catch .notASnapshot {}
+    if let record, let before = try Self.spec(before: spec, in: record) {
+      let restored = try HostedAutomaton(
+        before, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
+      let next = try edited(restored, spec, at: now)
+      isRecorded =
+        try !next.continueFromRecord(at: now) && record.revision == spec.revision && record.definition != nil
+      if before.isStopped != spec.isStopped { isRecorded = false }
+      continued = next
     }
     let automaton = if let continued { continued } else { try begin(spec, carrying: nil, lastRun: lastRun, at: now) }
     let slot = free.popLast() ?? slots.count

@@ -13,6 +13,8 @@ public enum HostError: Error, Sendable, Equatable, CustomStringConvertible {
   case cycle([String])
   case tooMany(Int)
   case storage(SystemError)
+  /// The snapshot file is intact, but the automaton cannot continue from it.
+  case unusableSnapshot
 
   /// A stable code in CamelCase, for programs.
   public var code: String {
@@ -24,6 +26,7 @@ public enum HostError: Error, Sendable, Equatable, CustomStringConvertible {
     case .cycle: "Cycle"
     case .tooMany: "TooMany"
     case .storage: "Storage"
+    case .unusableSnapshot: "UnusableSnapshot"
     }
   }
 
@@ -37,6 +40,7 @@ public enum HostError: Error, Sendable, Equatable, CustomStringConvertible {
     case .cycle(let path): "the connections form a cycle without a delayed one: \(path.joined(separator: " -> "))"
     case .tooMany(let limit): "this node already runs the maximum of \(limit) automata"
     case .storage(let error): "the snapshot could not be written: \(error)"
+    case .unusableSnapshot: "the snapshot was written by another version of Aether, or for another automaton"
     }
   }
 

@@ -30,10 +30,7 @@ public struct AutomatonDriver: Driver {
     case .applyAutomaton(let id, let key, let spec):
       // The status may not have recorded a recent first snapshot, so a damaged file is evidence of state too.
       if spec.hasState || host.hasSnapshot(of: id), await !host.hasState(of: id) {
-        let message =
-          "its snapshot \(host.paths(of: id)?.snapshot ?? "") is missing or unreadable; put it back, or delete the automaton "
-          + "and create it again to start from the initial state"
-        return .failure(NodeFailure(.node, code: DataLocation.missingReason, message: message))
+        return .failure(missingData(of: id, "is missing or unreadable; put it back"))
       }
       let hosted: HostedSpec
       do throws(APIError) { hosted = try spec.hosted(id, key, compile: host.compiled) } catch {
@@ -44,6 +41,9 @@ public struct AutomatonDriver: Driver {
         unloaded.remove(id)
         await placements?.connect(key, spec.connections(to: hosted.automaton.model))
         return .success(AutomatonObservation(status, on: host))
+      } catch .unusableSnapshot {
+        let problem = "was written by another version or for another automaton; go back to that version or file"
+        return .failure(missingData(of: id, problem))
       } catch {
         return .failure(NodeFailure(.node, code: error.code, message: error.description))
       }
@@ -68,6 +68,14 @@ public struct AutomatonDriver: Driver {
         return .failure(NodeFailure(.node, code: (error as? HostError)?.code ?? "NotSaved", message: "\(error)"))
       }
     }
+  }
+
+  /// Returns the failure of an automaton that waits for its snapshot instead of starting over.
+  private func missingData(of id: String, _ problem: String) -> NodeFailure {
+    let path = host.paths(of: id)?.snapshot ?? ""
+    let message =
+      "its snapshot \(path) \(problem), or delete the automaton and create it again to start from the initial state"
+    return NodeFailure(.node, code: DataLocation.missingReason, message: message)
   }
 
   public func list() async -> Result<[any WorkloadObservation], NodeFailure> {

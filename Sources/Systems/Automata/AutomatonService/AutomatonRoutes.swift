@@ -284,7 +284,7 @@ extension APIError {
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")
     case .unknown, .value: self.init(.invalid, error.description)
-    case .refused, .cycle, .tooMany: self.init(.failedPrecondition, error.description)
+    case .refused, .cycle, .tooMany, .unusableSnapshot: self.init(.failedPrecondition, error.description)
     case .storage: self.init(.unavailable, error.description)
     }
   }

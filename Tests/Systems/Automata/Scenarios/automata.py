@@ -5,6 +5,7 @@ import os
 import subprocess
 import time
 from datetime import datetime
+from pathlib import Path
 
 from node import PATIENCE, PROJECT, Collected, main, read, same, scenario, until, write
 
@@ -261,6 +262,42 @@ def a_damaged_first_snapshot_is_no_fresh_start(node):
     node.kill()
     os.rename(node.folder + "/kept", path)
     node.start()
+    until(lambda: "level: 7" in node.result("aether automaton state a").stdout)
+
+
+def crc32c(data):
+    checksum = 0xFFFFFFFF
+    for byte in data:
+        checksum ^= byte
+        for _ in range(8):
+            checksum = checksum >> 1 ^ 0x82F63B78 * (checksum & 1)
+    return checksum ^ 0xFFFFFFFF
+
+
+@scenario
+def a_snapshot_that_does_not_fit_is_not_overwritten(node):
+    def restart_with(snapshot):
+        node.daemon.terminate()
+        node.daemon.wait(PATIENCE)
+        before = path.read_bytes()
+        path.write_bytes(snapshot(before))
+        node.start()
+        return before
+
+    def with_another_seed(record):
+        """The definition at the end of a record holds the seed, which the snapshot before it must match."""
+        body = bytearray(record[:-4])
+        body[body.rindex((0x1122334455).to_bytes(8, "big")) + 7] ^= 1
+        body[10] ^= 1  # This changes the revision, so that the definition is used.
+        return bytes(body) + crc32c(body).to_bytes(4, "big")
+
+    node.start()
+    node.apply("Automaton", "a", source=waiting("1h"), seed=0x1122334455)
+    path = Path(f"{node.root}/automata/snapshots/{node.get('automaton a')['metadata']['uid']}.snapshot")
+    node.sh("aether automaton set a level=7")
+    original = restart_with(with_another_seed)
+    until(lambda: node.get("automaton a")["status"].get("reason") == "DataMissing")
+    same(restart_with(lambda _: original), with_another_seed(original))
     until(lambda: "level: 7" in node.result("aether automaton state a").stdout)
 
 
