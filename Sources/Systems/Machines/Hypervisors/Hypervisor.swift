@@ -64,6 +64,8 @@ public struct HypervisorFeatures: OptionSet, Sendable {
   public static let sharedFolders = Self(rawValue: 8)
   /// It reads the console's input only from a terminal.
   public static let terminalConsole = Self(rawValue: 16)
+  /// It pauses the guest at a write for which the node has no space, instead of giving the guest an error.
+  public static let waitsForSpace = Self(rawValue: 32)
 }
 
 /// The streams between a node and aetherd in a guest: the numbers of virtio-serial ports, or of vsock ports.

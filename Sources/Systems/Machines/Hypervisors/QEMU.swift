@@ -6,7 +6,7 @@ import System
 public struct QEMU: Hypervisor {
   public let name = "qemu"
   public let program = "qemu-system-x86_64"
-  public let features: HypervisorFeatures = [.emulation, .memoryFile, .diskOverlays, .sharedFolders]
+  public let features: HypervisorFeatures = [.emulation, .memoryFile, .diskOverlays, .sharedFolders, .waitsForSpace]
   public let stateFiles = ["state"]
 
   public init() {}

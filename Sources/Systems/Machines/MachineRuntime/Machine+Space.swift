@@ -16,18 +16,35 @@ extension Machine {
 
   /// Lets a guest continue that the hypervisor has paused for lack of space, or records that it still waits.
   ///
-  /// It does not use the queue of operations, since a boot or a stop may be what waits for the guest.
-  ///
   /// - Parameter onlyIfWaiting: Skips a machine that is not known to wait.
   func checkSpace(onlyIfWaiting: Bool) {
-    guard let checked = up, !checked.isCheckingSpace, checked.isWaitingForSpace || !onlyIfWaiting else { return }
+    guard driver.features.contains(.waitsForSpace), diskNotice != nil || !onlyIfWaiting else { return }
+    updateWaiting { try $0.retryWrites() }
+  }
+
+  /// Pauses or resumes a guest whose hypervisor would give it I/O errors on a full disk.
+  ///
+  /// - Returns: Whether the machine has such a hypervisor running.
+  func hold(whileDiskIsNearlyFull isNearlyFull: Bool) -> Bool {
+    guard !driver.features.contains(.waitsForSpace), up != nil else { return false }
+    if isNearlyFull || diskNotice != nil { updateWaiting { try $0.hold(whileDiskIsNearlyFull: isNearlyFull) } }
+    return true
+  }
+
+  /// Runs a check of the processors on a thread, and records whether the guest waits for space.
+  ///
+  /// It does not use the queue of operations, since a boot or a stop may be what waits for the guest.
+  ///
+  /// - Parameter check: Returns `nil` if the guest has not waited, and otherwise whether it continues now.
+  private func updateWaiting(_ check: @escaping @Sendable (Processors) throws -> Bool?) {
+    guard let checked = up, !checked.isCheckingSpace else { return }
     up?.isCheckingSpace = true
     Task {
       defer { if up?.jail === checked.jail { up?.isCheckingSpace = false } }
       let hasSucceeded: Bool?
       // A hypervisor that has exited is noticed elsewhere, and one that is frozen is asked again.
       do {
-        hasSucceeded = try await Thread.attempt(name: "machine") { try checked.processors.retryWrites() }
+        hasSucceeded = try await Thread.attempt(name: "machine") { try check(checked.processors) }
       } catch { return }
       guard up?.jail === checked.jail else { return }
       setWaitingForSpace(hasSucceeded == false)

@@ -21,7 +21,7 @@ public actor Machine {
     var client: GRPCClient
     /// The guest's whole daemon is known to run.
     var hasDaemon = false
-    /// The hypervisor has paused the guest, because the node has no space for one of its writes.
+    /// The guest is paused, because the node has no space for its writes.
     var isWaitingForSpace = false
     var isCheckingSpace = false
     var calls: Wire.GuestClient { Wire.GuestClient(client) }

@@ -68,7 +68,7 @@ public final class MachineFleet: Sendable {
     node.machines = MachineCells(fleet: self)
     let tasks = [
       Task { await follow(events) }, Task { await keepUp() }, Task { await superviseSpace(in: directory) },
-      Task { await superviseClock() },
+      Task { await holdGuestsBeforeDiskIsFull(in: directory) }, Task { await superviseClock() },
     ]
     state.withLock { $0.tasks = tasks }
   }
