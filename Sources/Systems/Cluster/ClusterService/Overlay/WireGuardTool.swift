@@ -11,6 +11,8 @@ import System
 enum WireGuardTool {
   /// The input is written before the program starts, so it must fit into a pipe, which holds at least one page.
   static let inputBytesMax = 4096
+  /// `wg` waits without a limit for a wireguard-go that does not answer.
+  private static let timeoutSeconds: Int32 = 60
 
   /// Returns the path of `wg`. If it is not installed, the error names its package.
   static func path() throws(SystemError) -> String {
@@ -37,6 +39,8 @@ enum WireGuardTool {
     // The reads below reach the end only if the program holds the last write ends.
     close(outputWriter.release())
     close(errorsWriter.release())
+    let isLate = !hasAnswered(outputReader)
+    if isLate { kill(pid, SIGKILL) }
     // Its messages are much shorter than a pipe's capacity, so it cannot block on them while the output is read.
     let output = Result { () throws(SystemError) in try outputReader.readAll(limit: .max) }
     let errors = Result { () throws(SystemError) in try errorsReader.readAll(limit: .max) }
@@ -44,11 +48,21 @@ enum WireGuardTool {
     while waitpid(pid, &status, 0) < 0 {
       if errno != EINTR { throw SystemError("wait for", "wg", errno: errno) }
     }
+    if isLate { throw SystemError("wg", "(killed after \(timeoutSeconds) seconds)", errno: ETIMEDOUT) }
     guard status == 0 else {
       let lines = String(decoding: try errors.get(), as: UTF8.self).split(separator: "\n")
       throw SystemError("wg", "(\(lines.joined(separator: " ").prefix(400)))", errno: EIO)
     }
     return String(decoding: try output.get(), as: UTF8.self)
+  }
+
+  /// Waits until `wg` prints or exits, which it does only after its exchange with the interface.
+  private static func hasAnswered(_ output: borrowing FileDescriptor) -> Bool {
+    var polled = pollfd(fd: output.raw, events: Int16(POLLIN), revents: 0)
+    while true {
+      let count = poll(&polled, 1, timeoutSeconds * 1000)
+      if count >= 0 || errno != EINTR { return count != 0 }
+    }
   }
 
   /// Returns the read end of a pipe that holds `input` and whose write end is closed.
