@@ -1,15 +1,17 @@
 #!/bin/bash
-# Upgrades from the package of version 0.1.0 while it runs workloads. Runs on the server of scripts/testing/server-machine.
+# Upgrades from the package of a released version while it runs workloads. Runs on the server of
+# scripts/testing/server-machine.
 cd "$(dirname "$0")" || exit 1
 . ./check.sh
 export DEBIAN_FRONTEND=noninteractive
+released=$(dpkg-deb --field released.deb Version)
 pid() { aether get processes | awk '$1 == "hello/web" && $2 == "Running" {print $3}'; }
 visit="curl -fsS -H 'Host: hello.localhost' http://127.0.0.1:7080/ | grep 'hello from'"
 
-check "version 0.1.0 is installed, and runs a cell, an automaton and a volume" '
+check "version $released is installed, and runs a cell, an automaton and a volume" '
   dpkg -i released.deb
   rm released.deb
-  aetherd version | grep -F 0.1.0
+  aetherd version | grep -F "$released"
   for file in hello automata/thermostat; do aether apply --wait -f "/usr/share/doc/aether/examples/$file.yaml"; done
   aether delete process hello/worker
   aether automaton set thermostat temp=17.5
@@ -22,6 +24,22 @@ END
 check "it serves a route" '
   aether apply --wait -f - <<<"{kind: Route, metadata: {name: hello}, spec: {host: hello.localhost, paths: [{cell: hello, port: 8080}]}}"
   eventually 60 "$visit"'
+mkdir blog
+cat >blog/compose.yaml <<'END'
+services:
+  db:
+    image: box
+    command: [/busybox, sh, -c, "echo $EDITION >>/data/starts; exec /busybox sleep 9999"]
+    volumes: ["data:/data"]
+    stop_grace_period: 1s
+volumes: {data: {}}
+END
+blog() { EDITION=$1 aether compose -f blog/compose.yaml "${@:2}"; }
+editions() { blog any exec -T db /busybox cat /data/starts | xargs; }
+check "it runs a Compose project" '
+  tar -c busybox | aether image import - --name box
+  blog first up -d --wait
+  [ "$(editions)" = first ]'
 check "it has a machine that runs, a snapshot and a hibernated machine" '
   aether machine run -d --name dev -m 256Mi -p 8080:80 -- httpd -f -h /tmp
   aether machine exec dev -- sh -c "echo in-memory >/dev/shm/note; echo served >/tmp/page"
@@ -41,7 +59,7 @@ connecting=$!
 check "the package is upgraded, and the new daemon runs" '
   dpkg -i aether_*.deb
   cmp "/proc/$(systemctl show -p MainPID --value aetherd)/exe" /usr/bin/aetherd
-  aetherd version | grep -vF 0.1.0'
+  aetherd version | grep -vF "$released"'
 check "the route is served again" 'eventually 60 "$visit"'
 kill "$connecting"
 check "its port has refused no connection" '[ "$(sort -u connections)" = accepted ]'
@@ -49,6 +67,13 @@ check "the cell has kept running" '[ -n "$web" ] && [ "$(pid)" = "$web" ] && cur
 check "the automaton and the volume have their data" '
   aether automaton state thermostat | grep 17.5
   aether exec shop/db -- cat /data/orders | grep -x order'
+check "the project has kept running, and the same file changes nothing" '
+  blog first up -d --wait
+  [ "$(editions)" = first ]'
+check "the project is updated and rolled back with its data" '
+  blog second up -d --wait
+  blog second undo
+  [ "$(editions)" = "first second first" ]'
 check "the machine has kept running" '
   [ -n "$guest" ]
   [ "$(aether machine exec dev -- cat /proc/sys/kernel/random/boot_id)" = "$guest" ]
