@@ -96,9 +96,10 @@ def times(board: Board) -> Iterator[Row]:
         board.shell(f"app uninstall {name}")
 
 
-def overhead(board: Board, kibibytes: int) -> Row:
-    name = f"app-{kibibytes}"
-    module, checksum = large_app(kibibytes << 10)
+def overhead(board: Board, kibibytes: int, calls_all: bool) -> Row:
+    """With all functions called, the figure includes the allocator's header and padding for each block of cached code."""
+    name = f"app-{kibibytes}-{'all' if calls_all else 'one'}"
+    module, checksum = large_app(kibibytes << 10, calls_all=calls_all)
     before = board.heap_bytes()
     board.upload(name, module)
     board.shell(f"app start {name}")
@@ -108,7 +109,9 @@ def overhead(board: Board, kibibytes: int) -> Row:
     code = number("cached code", description)
     taken = board.heap_bytes() - before - memory - code
     board.shell(f"app uninstall {name}")
-    return row(f"RAM of an app of {kibibytes} KiB, besides its memory and its cached code", "bytes", taken, "< 24000")
+    called = "all functions" if calls_all else "one function"
+    metric = f"RAM of an app of {kibibytes} KiB besides its memory and its cached code, {called} called"
+    return row(metric, "bytes", taken, "< 24000")
 
 
 def measure(node: Node) -> Iterator[Row]:
@@ -118,7 +121,8 @@ def measure(node: Node) -> Iterator[Row]:
     for _ in range(64):
         board.heap_bytes()
     for kibibytes in [50, 100, 200]:
-        yield overhead(board, kibibytes)
+        yield overhead(board, kibibytes, calls_all=False)
+        yield overhead(board, kibibytes, calls_all=True)
     board.boards.stop()
 
 

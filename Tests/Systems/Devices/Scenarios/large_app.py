@@ -35,7 +35,8 @@ def function(numbers, index, data_bytes):
     return f"(func $f{index} (param i32) (result i32) (local i32 i32 i32) {' '.join(statements)} {result})"
 
 
-def assemble(functions, data, pages):
+def assemble(functions, data, pages, calls_all):
+    called_count = len(functions) if calls_all else 1
     names = " ".join(f"$f{index}" for index in range(len(functions)))
     escaped = "".join(f"\\{byte:02x}" for byte in data)
     module = wasmtime.wat2wasm(f"""(module
@@ -48,7 +49,7 @@ def assemble(functions, data, pages):
       (func $checksum (export "checksum") (result i32) (local $index i32) (local $sum i32)
         (loop $next
           (local.set $sum (call_indirect (param i32) (result i32) (i32.add (local.get $sum) (local.get $index)) (local.get $index)))
-          (br_if $next (i32.lt_u (local.tee $index (i32.add (local.get $index) (i32.const 1))) (i32.const {len(functions)}))))
+          (br_if $next (i32.lt_u (local.tee $index (i32.add (local.get $index) (i32.const 1))) (i32.const {called_count}))))
         (local.get $sum))
       (func (export "main") (result i32)
         (loop $ever
@@ -64,7 +65,7 @@ def assemble(functions, data, pages):
     return bytes(module[: name_section - 1])
 
 
-def large_app(size, seed=1, pages=1):
+def large_app(size, seed=1, pages=1, calls_all=True):
     """Returns a module of at least `size` bytes, a tenth of which are data, and the checksum that Wasmtime computes."""
     numbers = random.Random(seed)
     data = numbers.randbytes(size // 10)
@@ -73,7 +74,7 @@ def large_app(size, seed=1, pages=1):
     while len(module) < size:
         for _ in range(max(1, (size - len(module)) // 600)):
             functions.append(function(numbers, len(functions), len(data)))
-        module = assemble(functions, data, pages)
+        module = assemble(functions, data, pages, calls_all)
     store = wasmtime.Store()
     compiled = wasmtime.Module(store.engine, module)
     imports = [wasmtime.Func(store, each.type, lambda *_: 0) for each in compiled.imports]
