@@ -98,7 +98,6 @@ class Module:
         self.stored = []
         self.boots = 0
         self.busy_replies = 0
-        self.received_bytes = 0
         self.connections = {}
         self.server = None
         self.tasks = set()
@@ -458,7 +457,6 @@ class Module:
         self.emit(f"\r\n+IPD,{number},{len(data)}{self.sender(peer)}:".encode() + data + b"\r\n")
 
     def take(self, number, connection, data):
-        self.received_bytes += len(data)
         if not self.is_passive[number]:
             return self.forward(number, data, connection.peer)
         connection.buffer += data

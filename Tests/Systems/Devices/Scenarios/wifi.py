@@ -78,6 +78,13 @@ class Shed:
         """Waits until a command gets through, which the status alone does not tell after a short outage."""
         eventually(lambda: self.node.succeeds(f"aether device shell {NAME} sys health"))
 
+    def confirmed_bytes(self):
+        """Returns how much of a firmware image the board has confirmed, or 0 outside of a transfer."""
+        for rollout in self.fleet.call("GET", "/v1/rollouts")["items"]:
+            for device in self.fleet.call("GET", f"/v1/rollouts/{rollout['metadata']['name']}/devices")["items"]:
+                return device.get("sent") or 0
+        return 0
+
     def log(self):
         return self.fleet.request("GET", f"/v1/devices/{NAME}/logs")[1].decode()
 
@@ -115,21 +122,21 @@ def follow_the_guide(node, kind, firmware):
     make(rebuild)
     module = shed.module
     size = Path(node.folder, update.split()[-1]).stat().st_size
-    before = module.received_bytes
     updating = node.spawn(update + " --deadline 1h", stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    eventually(lambda: module.received_bytes - before > size // 2 or updating.poll() is not None)
+    eventually(lambda: shed.confirmed_bytes() > size // 2 or updating.poll() is not None)
+    confirmed_before = shed.confirmed_bytes()
     print("      without the access point", flush=True)
     module.set_networks({})
     eventually(lambda: shed.status()["phase"] == "Offline")
     same((updating.poll(), shed.status()["firmware"]["version"]), (None, "1.0.0"))
     module.set_networks(NETWORKS)
-    eventually(lambda: updating.poll() is not None)
+    confirmed_after = set()
+    eventually(lambda: confirmed_after.add(shed.confirmed_bytes()) or updating.poll() is not None)
     assert updating.returncode == 0, updating.stdout.read()
     firmware = shed.status()["firmware"]
     same((firmware["version"], firmware["state"]), ("1.1.0", "confirmed"))
-    # A transfer that had started over would have carried at least one and a half times the image.
-    print(f"      {module.received_bytes - before} bytes for an image of {size}", flush=True)
-    assert module.received_bytes - before < 1.4 * size
+    # The transfer has continued where it stopped. The bytes on the link would also count frames that were repeated.
+    assert min(confirmed_after - {0}) >= confirmed_before > size // 2, (confirmed_before, sorted(confirmed_after))
     for line in re.search(r"```text\n(.*?)```", GUIDE, re.DOTALL)[1].replace("192.168.1.57", "10.0.2.15").splitlines():
         assert line in shed.log(), (line, shed.log())
     assert module.busy_replies > 0
