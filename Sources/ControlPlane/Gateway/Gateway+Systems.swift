@@ -291,6 +291,19 @@ extension Gateway {
   /// Returns the quota that writes of an owner's resources must respect.
   public func storeQuota(of owner: String) -> StoreQuota { quotas.storeQuota(of: owner) }
 
+  /// Returns the error for an owner who would use `amount` of a quota. It says where that quota is set.
+  public func refusal(of quota: Quota, owner: String, amount: Int64, limit: Int64) -> APIError {
+    .quotaExceeded(quota, owner: owner, amount: amount, limit: limit, isOwn: quotas.isOverridden(quota, for: owner))
+  }
+
+  /// Returns the message for an error of the store. If a quota is exceeded, it says where that quota is set.
+  public func message(for error: StoreError) -> String {
+    guard case .quotaExceeded(let quota, let owner, let amount, let limit) = error else {
+      return error.apiError.message
+    }
+    return refusal(of: quota, owner: owner, amount: amount, limit: limit).message
+  }
+
   /// Returns the number of bytes that are left of an owner's disk quota, or `nil` if there is no such quota.
   public func diskRoom(for owner: String) async throws -> Int64? { try await quotas.diskRoom(for: owner) }
 

@@ -122,6 +122,18 @@ extension Translation {
     }
   }
 
+  /// Returns how a Compose file declares a limit that a quota demands, or `nil` if the error is about something else.
+  private static func limitAdvice(for error: APIError) -> String? {
+    let cause = error.document?.error ?? error
+    guard cause.message.hasPrefix("\(cause.field ?? "") is missing") else { return nil }
+    return switch cause.field {
+    case "spec.limits.memory": "give the service a mem_limit, such as 256m"
+    case "spec.limits.cpu": "give the service cpus, such as 0.5"
+    case "spec.size": "give the volume driver_opts: {size: 1g}, for example"
+    default: nil
+    }
+  }
+
   /// Applies the resources as a dry run. A rejection is added to the findings, and the result is then empty.
   ///
   /// - Parameters:
@@ -135,7 +147,7 @@ extension Translation {
     {
       // The position in the request means nothing to the author of the file.
       let message = (error.document?.error ?? error).message
-      let advice = error.code == .forbidden ? nil : advice
+      let advice = error.code == .forbidden ? nil : Self.limitAdvice(for: error) ?? advice
       findings.error(place(error.field ?? ""), advice.map { "\(message); \($0)" } ?? message)
       return []
     }

@@ -37,6 +37,11 @@ package struct Pod: Sendable {
     return resource.isObserved && replicas.updated == replicas.wanted && replicas.cells.count == replicas.wanted
   }
 
+  /// Why the daemon cannot create the pod's replicas for now, such as a quota, or `nil` if nothing is refused.
+  package var refusal: String? {
+    resource.isObserved && resource.status.reason == "ReplicasRefused" ? resource.message : nil
+  }
+
   /// How long the pod's containers may take to stop, in total.
   var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
   /// How long stopping or starting the pod may take.

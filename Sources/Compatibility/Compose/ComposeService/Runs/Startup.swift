@@ -25,6 +25,8 @@ struct Startup: Sendable {
   /// Since when something has been in the same kind of state, by service and condition.
   private var waits: [String: (state: String, since: ContinuousClock.Instant)] = [:]
   private var reached: Set<String> = []
+  /// The pods for which a warning has said that their replicas are refused.
+  private var refusedPods: Set<String> = []
   /// Whether all steps are taken before a service that misses its goal ends the run.
   var takesAllSteps = false
 
@@ -96,6 +98,10 @@ struct Startup: Sendable {
     }
     switch wait.verdict {
     case .waiting(let state, _, _):
+      // The wait goes on, since another update may be about to make room.
+      if let refusal = pods[goal.pod]?.refusal, refusedPods.insert(goal.pod).inserted {
+        api.warn("service \(goal.service) cannot start yet: \(refusal)")
+      }
       if let deadline, deadline < .now {
         throw APIError(.requestTimeout, "timed out: service \(goal.service) \(state)")
       }

@@ -86,7 +86,8 @@ struct JobWriter: Sendable {
       refusal = error.message
     } catch let error as StoreError {
       switch error {
-      case .quotaExceeded, .tooLarge, .invalid: refusal = error.description
+      case .quotaExceeded: refusal = gateway.message(for: error)
+      case .tooLarge, .invalid: refusal = error.description
       default: throw error
       }
     }

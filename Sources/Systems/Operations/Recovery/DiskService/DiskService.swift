@@ -116,8 +116,10 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   /// Returns the error for an owner who uses `bytes`, or `nil` if that is within the quota.
   private func quotaError(_ bytes: Int64, _ owner: String) -> APIError? {
-    guard case let limit = limit(of: owner), bytes > limit else { return nil }
-    var error = APIError.quotaExceeded(.disk, owner: owner, amount: (bytes >> 20 + 1) << 20, limit: limit)
+    guard let gateway = gateway.withLock({ $0 }) else { return nil }
+    let limit = gateway.limits(of: owner)[.disk]
+    guard bytes > limit else { return nil }
+    var error = gateway.refusal(of: .disk, owner: owner, amount: (bytes >> 20 + 1) << 20, limit: limit)
     error.message += "; delete images or data, and purge them from `aether trash`"
     return error
   }

@@ -31,7 +31,9 @@ def images_and_builds(node):
     for step in ["ADD large.tgz /", "RUN " + FILL]:
         node.refuses("cat >context/Containerfile; aether image build context", REFUSAL, "FROM box\n" + step)
     until(lambda: used(node) == before)
+    node.sh("env -u AETHER_TOKEN aether user quota bob disk=24Mi")
     node.sh("env -u AETHER_TOKEN aether image import context/large.tgz")
+    node.refuses("aether image import context/large.tgz", "aether user quota bob disk=AMOUNT")
     same(used(node), before)
 
 

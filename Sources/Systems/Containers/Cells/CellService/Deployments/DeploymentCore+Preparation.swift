@@ -52,7 +52,7 @@ extension DeploymentCore {
     let count = latest.template.replicaVolumes.isEmpty ? 1 : wanted
     let names = (1...count).map { "\(declared.key.name)/v\(latest.number)-\($0)" }
     let request = PreparationRequest(
-      revision: latest.number, replicas: names.map { parts(of: $0, on: nil, latest, view) },
+      revision: latest.number, replicas: names.map { parts(of: $0, on: nil, latest, view) }, wantedCount: wanted,
       protectsReplicas: protectsReplicas)
     return command(.prepare(request), for: latest)
   }

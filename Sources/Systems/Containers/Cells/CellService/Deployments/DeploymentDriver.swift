@@ -92,7 +92,8 @@ final class DeploymentDriver: Driver {
       try await carryOut(command)
       return .success(try await observe(command.key).flatMap { $0.workload == command.workload ? $0 : nil })
     } catch {
-      return .failure(NodeFailure(.node, code: Self.refusal, message: error.apiError.message))
+      let message = gateway.value?.message(for: error) ?? error.apiError.message
+      return .failure(NodeFailure(.node, code: Self.refusal, message: message))
     }
   }
 

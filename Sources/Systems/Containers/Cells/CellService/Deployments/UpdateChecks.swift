@@ -15,11 +15,14 @@ struct PreparationRequest: Sendable {
   var revision: Int64
   /// The cells and processes of each replica that the revision will have.
   var replicas: [[Resource]]
+  /// The number of replicas that the spec asks for. ``replicas`` has only one of them if they are all alike.
+  var wantedCount: Int
   /// Whether there are running replicas to protect. If not, the only purpose is to learn the digests of the images.
   var protectsReplicas: Bool
 }
 
-/// Pulls the images of a new revision and checks its secrets, volumes, ports and host paths, while the old replicas run.
+/// Pulls the images of a new revision and checks its secrets, quotas, volumes, ports and host paths, while the old
+/// replicas run.
 struct UpdateChecks: Sendable {
   /// The reason why a revision cannot start.
   struct Obstacle: Error {
@@ -61,6 +64,7 @@ struct UpdateChecks: Sendable {
       return
     }
     try await checkValues(of: parts, owner: key.owner)
+    try await checkQuotas(for: request, of: key, gateway)
     try await checkVolumes(of: request.replicas, for: key, gateway)
 
     let running = try await store.all(V1.Cell.self, inside: key).filter {
@@ -148,6 +152,33 @@ struct UpdateChecks: Sendable {
         _ = try await values.variables(references, owner: owner)
       }
     } catch { throw Obstacle(message: error.message) }
+  }
+
+  // MARK: Quotas
+
+  /// Throws an ``Obstacle`` if a quota would refuse the successors of the present replicas, even once those are gone.
+  ///
+  /// Further replicas are not counted, since no replica stops for them.
+  private func checkQuotas(for request: PreparationRequest, of workload: ResourceKey, _ gateway: Gateway) async throws {
+    func amounts(of resources: [Resource]) -> QuotaAmounts {
+      resources.reduce(into: QuotaAmounts()) { sum, resource in
+        sum += gateway.kinds[resource.kind]?.amounts?(resource.spec) ?? QuotaAmounts()
+      }
+    }
+    let cells = try await store.all(V1.Cell.self, inside: workload).map(\.untyped).filter { $0.replicated == workload }
+    let processes = try await store.all(V1.Process.self, inside: workload).map(\.untyped)
+    let presentCount = cells.count { !$0.isDeleting && ResourceName.parent($0.metadata.name) == workload.name }
+    let successorCount = Int64(min(presentCount, request.wantedCount))
+    let released = amounts(of: cells + processes.filter { $0.replicated == workload })
+    let perSuccessor = amounts(of: request.replicas.first ?? [])
+    let limits = gateway.limits(of: workload.owner)
+    let used = try await store.use(of: workload.owner)
+    for quota in [Quota.memory, .cpu, .processes, .logs] {
+      let total = used[quota] - released[quota] + successorCount * perSuccessor[quota]
+      guard total > limits[quota] else { continue }
+      let refusal = StoreError.quotaExceeded(quota, owner: workload.owner, amount: total, limit: limits[quota])
+      throw Obstacle(message: gateway.message(for: refusal))
+    }
   }
 
   // MARK: Volumes
