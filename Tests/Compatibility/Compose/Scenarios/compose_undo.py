@@ -7,7 +7,7 @@ import subprocess
 from chats import FAST, User
 from cluster import clustered
 from holders import import_box, trash
-from node import main, same, scenario, until, write
+from node import PATIENCE, main, same, scenario, until, write
 
 SLEEPER = {"image": "box", "command": "sleep 999", "stop_signal": "SIGKILL"}
 WITH_DATA = SLEEPER | {"volumes": ["data:/volume", "./files:/directory", "./state.json:/state.json"]}
@@ -161,6 +161,33 @@ def an_ordinary_owner_gets_all_data_back(node):
 
 
 @scenario
+def no_service_stops_for_a_successor_that_a_quota_refuses(node):
+    start(node)
+    node.sh("aether user quota root memory=100Mi")
+    compose(node, {"db": SLEEPER})
+    node.refuses(UP, "give the service a mem_limit")
+    compose(node, {"db": SLEEPER | {"mem_limit": "60m"}})
+    node.sh(UP)
+    inside(node, "shop-db", "echo kept >/note")
+
+    compose(node, {"db": SLEEPER | {"mem_limit": "101m"}})
+    node.refuses(UP, "would be 101Mi, and the quota is 100Mi (set with: aether user quota root memory=AMOUNT)")
+    same(inside(node, "shop-db", "cat /note"), "kept")
+
+    # The memory of the old container counts as free, since it stops first.
+    compose(node, {"db": SLEEPER | {"mem_limit": "100m"}})
+    node.sh(UP)
+
+    # A new service waits for room, and says so.
+    compose(node, {"db": SLEEPER | {"mem_limit": "100m"}, "web": SLEEPER | {"mem_limit": "20m"}})
+    waiting = node.spawn("sh -c 'cd shop; exec aether compose up -d 2>../warnings'")
+    warning = "service web cannot start yet: memory of root would be 120Mi, and the quota is 100Mi (set with"
+    until(lambda: node.succeeds(f"grep -qF '{warning}' warnings"))
+    node.sh("aether user quota root memory=120Mi")
+    same(waiting.wait(PATIENCE), 0)
+
+
+@scenario
 def the_history_says_when_saved_data_is_gone(node):
     start(node)
     compose(node, {"db": SLEEPER | {"volumes": ["data:/volume"]}})
@@ -168,6 +195,12 @@ def the_history_says_when_saved_data_is_gone(node):
     assert "no longer" not in node.sh("aether compose -p shop history")
     node.sh("aether trash restore volume/shop-data --as copy")
     until(lambda: "no longer in the trash" in node.sh("aether compose -p shop history"))
+
+    # A saved copy has the name of its volume, so the error for that name says which item was deleted last.
+    node.sh(f"{UP} --save-data; aether compose down -v")
+    volumes = [item for item in json.loads(node.sh("aether trash list -o json"))["items"] if item["kind"] == "Volume"]
+    (deleted,) = [item for item in volumes if not item.get("saved")]
+    node.refuses("aether trash restore volume/shop-data", f"the latest is {deleted['id']}, deleted")
 
 
 @scenario

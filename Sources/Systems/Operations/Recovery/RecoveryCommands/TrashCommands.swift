@@ -37,14 +37,18 @@ enum TrashCommands {
     let found = items.filter {
       $0.id == operand || title($0) == operand || $0.kind == target?.kind.kind && $0.name == target?.name
     }
-    guard found.count == 1 else {
-      let problem =
-        found.isEmpty
-        ? "is not in the trash; accepted: KIND/NAME or an id" : "is in the trash \(found.count) times; give its id"
-      throw APIError(
-        found.isEmpty ? .notFound : .conflict, "\"\(operand.prefix(80))\" \(problem) from `aether trash list`")
+    let quoted = "\"\(operand.prefix(80))\""
+    guard let latest = found.max(by: { $0.deletedAt < $1.deletedAt }) else {
+      throw APIError(.notFound, "\(quoted) is not in the trash; accepted: KIND/NAME or an id from `aether trash list`")
     }
-    return found[0]
+    guard found.count == 1 else {
+      let origin = latest.saved == true ? "saved before an update" : "deleted"
+      throw APIError(
+        .conflict,
+        "\(quoted) is in the trash \(found.count) times; give its id from `aether trash list`; the latest is "
+          + "\(Readable.line(latest.id)), \(origin) \(Readable.age(Timestamp.now() - latest.deletedAt)) ago")
+    }
+    return latest
   }
 
   private static let list = Command("list", "List the contents of the trash", options: [.json, OwnerScope.option]) {
