@@ -75,7 +75,7 @@ def wildcards_and_private_hosts(node):
 
     def write_credentials(secret):
         lines = f"\ufeff# For BIND\r\nRFC2136_NAMESERVER={address}\r\nexport RFC2136_TSIG_KEY=lego\r\n"
-        lines += f'RFC2136_TSIG_ALGORITHM=hmac-sha256.\nRFC2136_TSIG_SECRET="{secret}"\n'
+        lines += f'RFC2136_TSIG_ALGORITHM=hmac-sha256. # as in BIND\nRFC2136_TSIG_SECRET="{secret}" # a key\n'
         lines += "RFC2136_SEQUENCE_INTERVAL=1\nRFC2136_POLLING_INTERVAL=1\n"
         os.chmod(write(node.folder + "/dns.env", lines), 0o600)
 

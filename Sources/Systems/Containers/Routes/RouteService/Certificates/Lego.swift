@@ -7,6 +7,7 @@ import JSON
 import Linux
 import Model
 import Node
+import Substitution
 import System
 
 /// Orders certificates with the DNS-01 challenge through lego, which speaks the APIs of DNS providers.
@@ -53,7 +54,7 @@ struct Lego: Sendable {
     }
   }
 
-  /// Reads the provider's variables from lines of the form `NAME=VALUE`.
+  /// Reads the provider's variables from its env file.
   private func readCredentials() throws -> [String: String] {
     guard let path = dns.environmentFile else { return [:] }
     let field = "routes.acme.dns.environmentFile"
@@ -62,32 +63,9 @@ struct Lego: Sendable {
       throw ACMEFailure("\(field) cannot be used: \(error)", isUnreached: true)
     }
     guard let content else { throw ACMEFailure("\(field) does not exist", isUnreached: true) }
-    return try Self.variables(in: String(decoding: content.exposed(), as: UTF8.self), field: field)
-  }
-
-  static func variables(in text: String, field: String) throws(ACMEFailure) -> [String: String] {
-    var variables: [String: String] = [:]
-    let lines = text.trimmingPrefix("\u{FEFF}").split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-    for (index, whole) in lines.enumerated() {
-      let line = trimmed(whole).trimmingPrefix("export ")
-      if line.isEmpty || line.hasPrefix("#") { continue }
-      let name = trimmed(line.prefix { $0 != "=" })
-      guard line.contains("="), !name.isEmpty, !line.utf8.contains(0),
-        name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") })
-      else { throw ACMEFailure("line \(index + 1) of \(field) is not NAME=VALUE in UTF-8", isUnreached: true) }
-      var value = trimmed(line.drop { $0 != "=" }.dropFirst())
-      if value.count >= 2, let quote = value.first, "\"'".contains(quote), value.last == quote {
-        value = value.dropFirst().dropLast()
-      }
-      variables[String(name)] = String(value)
+    do { return try EnvFile.values(content.exposed(), file: field) { _ in nil } } catch {
+      throw ACMEFailure(error.message, isUnreached: true)
     }
-    return variables
-  }
-
-  private static func trimmed(_ text: Substring) -> Substring {
-    var text = text.drop(while: \.isWhitespace)
-    while text.last?.isWhitespace == true { text.removeLast() }
-    return text
   }
 
   private var email: String { acme.contact ?? "" }
