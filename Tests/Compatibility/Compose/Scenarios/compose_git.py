@@ -111,7 +111,7 @@ def pushes_are_built_and_deployed(node):
         "web/version": "1",
     })  # fmt: skip
     node.refuses(f"aether compose -p shop follow {repository.url}", "needs another login")
-    node.sh("aether secret create login username=ada password=-", "open-sesame")
+    node.sh("aether secret create login username=ada password=-", "\ufeffopen-sesame\r\n")
     node.sh("aether secret create variables PASSWORD=-", "swordfish")
     assert first[:12] in follow(
         node, repository, "-f deploy/shop.yaml --branch main --secret login --variables-secret variables"

@@ -97,9 +97,9 @@ struct GitSecrets: Sendable {
     values["token"].map(line).flatMap { $0.count >= tokenBytesMin ? Secret($0) : nil }
   }
 
-  /// Returns a value without the line break that ends it if it came from a file.
+  /// Returns a value without the byte order mark and the final line break that it may have if it came from a file.
   private static func line(_ value: Secret) -> [UInt8] {
-    var bytes = value.exposed()
+    var bytes = Array(value.exposed().trimmingPrefix([0xEF, 0xBB, 0xBF]))
     while bytes.last == UInt8(ascii: "\n") || bytes.last == UInt8(ascii: "\r") { bytes.removeLast() }
     return bytes
   }

@@ -105,7 +105,7 @@ def full_mailboxes_delay_nobody_else(node):
 def heartbeats(node):
     start(node)
     monitor = Service()
-    node.sh("aether secret create monitor url=-", monitor.url + "ping/5ecret?status=up")
+    node.sh("aether secret create monitor url=-", monitor.url + "ping/5ecret?status=up \n\n")
     heartbeat = {"url": {"secret": "monitor", "key": "url"}, "every": "1s", "private": True}
     node.apply("Alert", "all", wait="Ready", heartbeat=heartbeat)
     until(lambda: status(node).get("heartbeat"))

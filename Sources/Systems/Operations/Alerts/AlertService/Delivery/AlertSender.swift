@@ -70,4 +70,11 @@ final class AlertSender: Sendable {
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { bytes.removeFirst(3) }
     return String(decoding: bytes, as: UTF8.self)
   }
+
+  /// Returns a URL or a token from a secret. Unlike in a password, white space around it cannot be part of it.
+  func word(_ reference: SecretReference, owner: String) async throws -> String {
+    var text = try await line(reference, owner: owner).drop(while: \.isWhitespace)
+    while text.last?.isWhitespace == true { text.removeLast() }
+    return String(text)
+  }
 }

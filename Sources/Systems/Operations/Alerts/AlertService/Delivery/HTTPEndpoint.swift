@@ -50,7 +50,7 @@ struct HTTPEndpoint: Sendable {
     case .url(let target):
       return target
     case .secret(let reference):
-      guard let target = Target(try await sender.line(reference, owner: owner)) else {
+      guard let target = Target(try await sender.word(reference, owner: owner)) else {
         throw DeliveryError("\(reference.key) of secret \(reference.secret) is not a URL; accepted: \(Target.accepted)")
       }
       return target
@@ -68,7 +68,7 @@ struct HTTPEndpoint: Sendable {
     var headers = payload?.headers ?? [:]
     headers.add("Connection", "close")
     if let token {
-      let value = try await sender.line(token, owner: owner)
+      let value = try await sender.word(token, owner: owner)
       guard value.isVisibleASCII else {
         throw DeliveryError("\(token.key) of secret \(token.secret) is not a token; accepted: ASCII without spaces")
       }
