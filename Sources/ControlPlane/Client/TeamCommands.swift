@@ -87,6 +87,11 @@ extension UserCommands {
     if let team = users.first(where: { $0.name == owner })?.team, team != owner {
       Output.error("what \(owner) declares for the team counts towards the quotas of \(team)")
     }
+    // Teams need not be created, and users of other issuers are not listed, so an unknown name is no error.
+    let isListed = users.contains { $0.name == owner || $0.team == owner }
+    if !isListed, V1.Caller(try await client.call("GET", "/v1/caller")).owner != owner {
+      Output.error("warning: aether user list has no user or team \(owner); check the name")
+    }
     return 0
   }
 

@@ -57,6 +57,8 @@ def a_team_with_roles_rules_and_quotas(node):
     same(node.get("process web/main --owner shop")["metadata"]["generation"], 1)
 
     node.refuses("aether user quota shop memroy=1Gi", "accepted: agents")
+    assert "no user or team shpo" in node.result("aether user quota shpo memory=1Gi").stderr
+    same(node.result("aether user quota shop").stderr, "")
     node.sh("aether user quota shop resources=3 requestBytes=1; aether user quota shop requestBytes=default")
     account = node.sh("id -un")
     node.refuses(f"aether user team bob {account}", "need the role admin or viewer")

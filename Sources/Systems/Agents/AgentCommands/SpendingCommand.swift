@@ -25,6 +25,7 @@ enum SpendingCommand {
       table.add(scope.cells(owner: item.owner, [Readable.whole(item.model)] + counts + [cost]))
     }
     try Output.write(list.json, arguments, or: table.text)
+    if !arguments.wantsJSON { await scope.noteOtherOwners(have: "tokens and costs", at: "/v1/spending" + query) }
     return 0
   }
 }

@@ -146,6 +146,7 @@ def quotas_end_spending(node):
     node.sh("aether delete agent a b --owner shop")
     same(used(ada), total(vendors.bills))
     assert re.search(r"shop +cheap +\d+", node.sh("aether agent spending --all-owners"))
+    assert "other owners (shop) are not shown" in node.result("aether agent spending").stderr
     same(User(node, "cy").call("GET", "/v1/spending")["items"], [])
     same(ada.call("GET", "/v1/spending?month=2020-01")["items"], [])
     node.refuses("aether agent spending --month 2020-13", "such as 2027-01")

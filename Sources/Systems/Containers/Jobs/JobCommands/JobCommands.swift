@@ -14,6 +14,9 @@ public enum JobCommands {
       "job", "Run jobs, and show their history and logs", subcommands: [run, history, logs] + KindCommands.all("jobs"))
   ])
 
+  /// How long a run may take to start before `--wait` says what it is waiting for.
+  private static let silentWaitMax = Duration.seconds(2)
+
   private static let name = Operand("NAME", "such as shop/backup", completion: .dynamic("kind:jobs"))
 
   private static func path(_ arguments: ParsedArguments) -> String {
@@ -36,6 +39,8 @@ public enum JobCommands {
     var run = job.status.lastRun ?? .empty
     if run.phase == .running, !arguments.wantsJSON { try Output.write("job \(name): run \(run.number) started\n") }
     if arguments.flag("wait") {
+      let noticeTime = ContinuousClock.now + silentWaitMax
+      var hasNamedObstacle = false
       try await Waiting.poll(deadline) {
         do {
           let now = Fetched<V1.Job>(answer: try await client.resource(path(arguments)))
@@ -43,6 +48,11 @@ public enum JobCommands {
             let latest = now.status.runs.last(where: { $0.first == run.first })
           else { throw APIError(.notFound, "run \(run.number) of job \(name) is no longer kept") }
           run = latest
+          let isHeldUp = run.phase == .running && run.startedAt == nil && noticeTime < .now
+          if isHeldUp, !hasNamedObstacle, let obstacle = now.status.message, !obstacle.isEmpty {
+            Output.error("job \(name): run \(run.number) is waiting: \(Readable.line(obstacle))")
+            hasNamedObstacle = true
+          }
         } catch let error as HTTPClientError {
           // The run outlives the daemon.
           return (false, error.message)

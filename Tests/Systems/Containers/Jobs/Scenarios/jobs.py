@@ -7,7 +7,7 @@ import random
 import time
 
 from chats import FAST, User
-from node import PROJECT, main, read, same, scenario, until
+from node import PATIENCE, PROJECT, main, read, same, scenario, until
 from prometheus_client.parser import text_string_to_metric_families
 
 APPLY = "aether apply -f -"
@@ -50,6 +50,16 @@ def once(node):
     assert "run 6 completed" in node.sh("aether job run reports/flaky --wait")
     node.refuses("aether job logs reports/flaky --run 1", "kept: 4, 5, 6")
     until(lambda: "reports/flaky-3" not in processes(node))
+
+    # A wait says what keeps its run from starting.
+    needy = job("reports/needy", command=["true"], schedule="@yearly")
+    needy["spec"]["environment"] = {"A": {"secret": "late", "key": "a"}}
+    node.sh(APPLY, json.dumps(needy))
+    waiting = node.spawn("aether job run reports/needy --wait >/dev/null 2>notices")
+    until(lambda: node.succeeds("grep -q 'run 1 is waiting: secret late does not exist' notices"))
+    node.sh("aether secret create late a=1")
+    same(waiting.wait(PATIENCE), 0)
+    node.sh("aether delete job reports/needy")
 
     # Another process has the name of the first run, and keeps it.
     node.apply("Process", "reports/cleanup-1", wait=None, command=["sleep", "999"])
