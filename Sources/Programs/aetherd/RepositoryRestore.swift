@@ -40,12 +40,16 @@ enum RepositoryRestore {
     let paths = configuration.paths
     let (restic, snapshots) = try await open(arguments)
     guard !arguments.flag("list") else {
-      for snapshot in snapshots { printOut("\(snapshot.run.id)  \(snapshot.host)  \(snapshot.role.rawValue)") }
+      for snapshot in snapshots {
+        printOut("\(snapshot.run.id)  \(name(of: snapshot, among: snapshots))  \(snapshot.role.rawValue)")
+      }
       return
     }
-    let hosts = Set(snapshots.filter { $0.run.id == arguments.value("from") ?? $0.run.id }.map(\.host)).sorted()
+    let candidates = snapshots.filter { $0.run.id == arguments.value("from") ?? $0.run.id }
+    let hosts = Set(candidates.map { name(of: $0, among: snapshots) }).sorted()
     guard hosts.count <= 1 else {
-      throw UsageError("--node is missing; accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
+      let problem = arguments.isGiven("node") ? "names several hosts" : "is missing"
+      throw UsageError("--node \(problem); accepted: \(hosts.joined(separator: ", "))", path: arguments.path)
     }
     if arguments.value("from") == nil, let latest = snapshots.last, latest.role != .complete {
       let complete = snapshots.last { $0.role == .complete }.map {
@@ -117,6 +121,11 @@ enum RepositoryRestore {
     }
   }
 
+  /// Returns what `--node` calls the host of a backup. Hosts that use one name at the same time get a suffix.
+  private static func name(of snapshot: Snapshot, among snapshots: [Snapshot]) -> String {
+    snapshots.hasConcurrentHosts(named: snapshot.host) ? snapshot.qualifiedHost : snapshot.host
+  }
+
   /// Downloads a backup. If that fails for the data of a resource, the error says how to skip it.
   private static func fetch(
     _ restic: Restic, _ snapshots: [Snapshot], _ arguments: ParsedArguments, into folder: String
@@ -156,12 +165,15 @@ enum RepositoryRestore {
       environment: environment,
       options: arguments.all("option"))
     restic.onWarning = { report($0) }
-    guard let node = arguments.value("node") else {
+    guard let name = arguments.value("node") else {
       return (restic, try await restic.snapshots().filter(\.hasManifest))
     }
-    do { return (restic.forWorker(node), try await restic.forWorker(node).snapshots().filter(\.hasManifest)) } catch {
+    let node = String(name.prefix { $0 != "@" })
+    let isNamed = { (snapshot: Snapshot) in snapshot.hasManifest && (name == node || name == snapshot.qualifiedHost) }
+    let worker = restic.forWorker(node)
+    do { return (worker, try await worker.snapshots().filter(isNamed)) } catch {
       guard (error as? APIError)?.cause == .neverCreated else { throw error }
-      return (restic, try await restic.snapshots().filter { $0.hasManifest && $0.host == node })
+      return (restic, try await restic.snapshots().filter { isNamed($0) && $0.host == node })
     }
   }
 }

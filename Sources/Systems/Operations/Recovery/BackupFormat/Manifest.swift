@@ -58,6 +58,8 @@ public struct Manifest: Sendable {
   /// Descriptions of what is missing from the backup.
   public var problems: [String] = []
   public var warnings: [String] = []
+  /// The mount points whose disks were not mounted. The host paths have what was in their place instead.
+  public var missingDisks: [String] = []
 
   public init() {}
 
@@ -84,6 +86,7 @@ public struct Manifest: Sendable {
     // Backups of version 0.2.0 have no host paths.
     hostPaths = try json["hostPaths"].items.map(Folder.init)
     hostSnapshot = json["hostSnapshot"]?.stringValue
+    missingDisks = json["missingDisks"]?.strings ?? []
     try requireContainedPaths()
   }
 
@@ -114,6 +117,7 @@ public struct Manifest: Sendable {
       "omitted": JSON(texts: omitted),
       "resources": .array(resources.map(\.json)),
       "problems": JSON(texts: problems), "warnings": JSON(texts: warnings),
+      "missingDisks": JSON(texts: missingDisks),
     ]
   }
 

@@ -82,9 +82,23 @@ public struct Restic: Sendable {
   public func forWorker(_ name: String) -> Restic {
     var worker = self
     worker.repository = location?.ofWorker(name) ?? "\(repository)/nodes/\(name)"
-    worker.environment["RESTIC_PASSWORD"] = Hex.encode(
-      hmacSHA256(name.utf8, key: Secret(Array(environment["RESTIC_PASSWORD", default: ""].utf8))))
+    let password = environment["RESTIC_PASSWORD", default: ""]
+    worker.environment["RESTIC_PASSWORD"] = Self.password(ofWorker: name, derivedFrom: password)
     return worker
+  }
+
+  /// Returns the password of a worker's repository, given that of the control plane.
+  public static func password(ofWorker name: String, derivedFrom password: String) -> String {
+    Hex.encode(hmacSHA256(name.utf8, key: Secret(Array(password.utf8))))
+  }
+
+  /// Replaces the repository's key for the password `previous` by one for this client's password.
+  public func changePassword(from previous: String) async throws {
+    let file = try Self.fileInMemory(with: environment["RESTIC_PASSWORD", default: ""])
+    defer { close(file) }
+    var old = self
+    old.environment["RESTIC_PASSWORD"] = previous
+    try await old.run(["key", "passwd", "--new-password-file=" + Self.path(ofDescriptor: file)])
   }
 
   /// Runs `restic backup` with these arguments, and reports its progress under the name `activity`.
@@ -209,11 +223,25 @@ public struct Restic: Sendable {
   private static func moveGoogleKeyToFile(in variables: inout [String: String]) throws -> Int32? {
     let name = "GOOGLE_APPLICATION_CREDENTIALS"
     guard let key = variables[name], key.hasPrefix("{") else { return nil }
-    let file = clinux_sealed_memory("key", key, key.utf8.count)
-    guard file >= 0 else { throw SystemError("create", name, errno: -file) }
-    variables[name] = "/proc/\(getpid())/fd/\(file)"
+    let file = try fileInMemory(with: key)
+    variables[name] = path(ofDescriptor: file)
     return file
   }
+
+  /// Returns the descriptor of a new file that holds a secret, and that is never on a disk.
+  private static func fileInMemory(with secret: String) throws(SystemError) -> Int32 {
+    let file = clinux_sealed_memory("key", secret, secret.utf8.count)
+    guard file >= 0 else { throw SystemError("create", "a file in memory", errno: -file) }
+    return file
+  }
+
+  /// Returns the path by which restic opens a file of this process.
+  private static func path(ofDescriptor file: Int32) -> String { "/proc/\(getpid())/fd/\(file)" }
+}
+
+extension APIError {
+  /// Whether restic could not open a repository with the password that it was given.
+  public var isWrongPassword: Bool { message.contains("wrong password or no key found") }
 }
 
 extension JSON {

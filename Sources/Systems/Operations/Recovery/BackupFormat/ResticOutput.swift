@@ -27,12 +27,19 @@ struct ResticOutput {
     }
     guard isError, !line.isEmpty else { return nil }
     let text = String(decoding: line.prefix(Self.lineBytesMax), as: UTF8.self)
-    noteError(text)
+    if !Self.isStackFrame(text) { noteError(text) }
     // Such a line reads "OPERATION returned error, retrying after DELAY: REASON".
     guard let marker = text.firstRange(of: "retrying after "),
       let colon = text[marker.upperBound...].firstRange(of: ": ")
     else { return nil }
     return .retry(String(text[colon.upperBound...]))
+  }
+
+  /// Returns whether a line is part of a Go stack trace, which would push the reason for an error out of its message.
+  private static func isStackFrame(_ line: String) -> Bool {
+    let isFunction = !line.contains(" ") && ["github.com/", "main.", "runtime."].contains(where: line.hasPrefix)
+    let isSourceLine = line.hasPrefix("\t") && (line.contains(".go:") || line.contains(".s:"))
+    return isFunction || isSourceLine
   }
 
   private mutating func noteError(_ text: String) {

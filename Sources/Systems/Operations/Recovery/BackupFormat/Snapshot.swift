@@ -58,6 +58,8 @@ public struct Snapshot: Sendable {
 
   /// For a snapshot with a manifest, the folder of that file.
   var stagingPath: String { paths.first ?? "" }
+  /// The host name with the start of the installation, which tells hosts with the same name apart.
+  public var qualifiedHost: String { "\(host)@\(installation.prefix(8))" }
   public var hasManifest: Bool { role == .complete || role == .incomplete }
 
   /// Returns the value of restic's `--tag` option for a new snapshot.
@@ -78,6 +80,23 @@ public struct Snapshot: Sendable {
     id = json["id"].text
     host = json["hostname"].text
     paths = json["paths"].words
+  }
+}
+
+extension [Snapshot] {
+  /// Returns whether another host with the same name has made a backup since an installation's last one.
+  public func hasNamesake(after installation: String, of host: String) -> Bool {
+    let finished = filter { $0.hasManifest && $0.host == host }
+    return finished.contains { $0.installation == installation } && finished.last?.installation != installation
+  }
+
+  /// Returns whether several hosts seem to use a name at the same time, and not one after the other.
+  ///
+  /// That is so if another one has made a backup between the last two of the one that has made the latest.
+  public func hasConcurrentHosts(named host: String) -> Bool {
+    let finished = filter { $0.hasManifest && $0.host == host }
+    guard let latest = finished.last else { return false }
+    return [Snapshot](finished.dropLast()).hasNamesake(after: latest.installation, of: host)
   }
 }
 

@@ -11,6 +11,7 @@ struct BackupCalls: Sendable {
   let backUp: NodeCall
   let list: NodeCall
   let verify: NodeCall
+  let changePassword: NodeCall
   let find: NodeCall
   let fetch: NodeCall
   let save: NodeCall
@@ -25,6 +26,10 @@ struct BackupCalls: Sendable {
     backUp = NodeCall("backup") { try await backups.backUp(BackUpRequest($0), $1).json }
     verify = NodeCall("backup-verify") { request, report in
       try await backups.verify(RepositoryRequest(request), report)
+      return true
+    }
+    changePassword = NodeCall("backup-password") { request, report in
+      try await backups.changePassword(PasswordRequest(request), report)
       return true
     }
     list = NodeCall("backup-list") { try await restores.list(RepositoryRequest($0), $1) }
@@ -43,5 +48,7 @@ struct BackupCalls: Sendable {
     }
   }
 
-  var routes: [Route] { [backUp, list, verify, find, fetch, save, copy].map(\.route) + [transfer.route] }
+  var routes: [Route] {
+    [backUp, list, verify, changePassword, find, fetch, save, copy].map(\.route) + [transfer.route]
+  }
 }

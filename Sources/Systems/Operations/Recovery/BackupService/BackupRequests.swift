@@ -38,11 +38,14 @@ struct BackUpRequest: Sendable {
   let hostPaths: [MountedHostPath]
   /// Whether host paths and disks that only earlier backups have are given up.
   let acceptsMissing: Bool
+  /// Whether no old backup is pruned, even though this one is complete.
+  let keepsOldBackups: Bool
 
   var json: JSON {
     repository.json.with([
       "run": .string(run), "creates": .bool(creates), "problems": JSON(texts: problems),
       "hostPaths": .array(hostPaths.map(\.json)), "acceptMissing": .bool(acceptsMissing),
+      "keepOldBackups": .bool(keepsOldBackups),
     ])
   }
 }
@@ -54,7 +57,25 @@ extension BackUpRequest {
     else { throw APIError(.invalid, "the request for a backup is incomplete") }
     self.init(
       repository: try RepositoryRequest(json), run: run, creates: creates, problems: problems.compactMap(\.stringValue),
-      hostPaths: try json["hostPaths"].items.map(MountedHostPath.init), acceptsMissing: json["acceptMissing"] == true)
+      hostPaths: try json["hostPaths"].items.map(MountedHostPath.init), acceptsMissing: json["acceptMissing"] == true,
+      keepsOldBackups: json["keepOldBackups"] == true)
+  }
+}
+
+/// A request to a node to replace the previous password of a repository.
+struct PasswordRequest: Sendable {
+  let repository: RepositoryRequest
+  let previous: String
+
+  var json: JSON { repository.json.with(["previousPassword": .string(previous)]) }
+}
+
+extension PasswordRequest {
+  init(_ json: JSON) throws(APIError) {
+    guard let previous = json["previousPassword"]?.stringValue else {
+      throw APIError(.invalid, "the request lacks the previous password")
+    }
+    self.init(repository: try RepositoryRequest(json), previous: previous)
   }
 }
 

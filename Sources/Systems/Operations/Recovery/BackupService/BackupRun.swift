@@ -36,6 +36,8 @@ final class BackupRun: Sendable {
   private let loop: EventLoop
   private let ending = Monitor<Ending?>(nil)
   private let outcome: Mutex<BackupHistory.Run>
+  /// The indices of the hooks whose workloads are stopped. Neither of their commands runs.
+  private let skippedHooks = Mutex<Set<Int>>([])
   /// The entries of ``BackupHistory/repositories``, including those that this run has added.
   let repositories: Mutex<Set<String>>
 
@@ -102,6 +104,8 @@ final class BackupRun: Sendable {
 
   private func note(_ problem: String) { outcome.withLock { $0.problems.appendIfNew(problem) } }
 
+  private func warn(_ warning: String) { outcome.withLock { $0.warnings.appendIfNew(warning) } }
+
   private func finish() -> BackupHistory.Run {
     var run = outcome.withLock { $0 }
     run.finishedAt = .now()
@@ -126,6 +130,11 @@ final class BackupRun: Sendable {
     for (index, hook) in spec.hooks.enumerated() where !Task.isCancelled {
       progress.note("running the hook in " + hook.target)
       do {
+        guard try await !hook.isWorkloadStopped(of: backup, gateway) else {
+          skippedHooks.withLock { _ = $0.insert(index) }
+          warn("the hook in \(hook.target) was skipped, since that is stopped; no old backups are removed meanwhile")
+          continue
+        }
         try await hook.run(hook.before, of: backup, gateway, on: loop)
         succeeded.update { _ = $0.insert(index) }
       } catch {
@@ -139,7 +148,8 @@ final class BackupRun: Sendable {
   /// - Parameter startupTime: Returns how long the hook with an index waits for its workload.
   private func runAfterHooks(waiting startupTime: (Int) -> Duration) async -> [String] {
     var failures: [String] = []
-    for (index, hook) in spec.hooks.enumerated().reversed() where !hook.after.isEmpty {
+    let skipped = skippedHooks.withLock { $0 }
+    for (index, hook) in spec.hooks.enumerated().reversed() where !hook.after.isEmpty && !skipped.contains(index) {
       progress.note("running the hook after the backup in " + hook.target)
       let deadline = ContinuousClock.now + startupTime(index)
       let keepsWaiting: @Sendable () -> Bool = { [self] in .now < deadline && !wasInterrupted }
@@ -155,12 +165,16 @@ final class BackupRun: Sendable {
   private func backUpNodes(acceptingMissing: Bool) async {
     // After a failed hook the backup is still made, but no old backup is pruned.
     let failedHooks = outcome.withLock { $0.problems }
+    // Only the old backups have what a skipped hook writes, such as a dump.
+    let hasSkippedHooks = skippedHooks.withLock { !$0.isEmpty }
     do {
       try Task.checkCancellation()
       let inventory = try await HostPathInventory(gateway)
       var missingEverywhere = Set(spec.included)
+      let sources = try await BackupSources(of: backup, gateway)
+      try await changePasswords(of: sources)
       // The leader comes last: a restored worker must not know more than its control plane.
-      for source in try await BackupSources(of: backup, gateway).members {
+      for source in sources.members {
         try Task.checkCancellation()
         guard !spec.excludedNodes.contains(source.node ?? "") else { continue }
         guard source.presence != .drained else {
@@ -171,7 +185,8 @@ final class BackupRun: Sendable {
         let request = BackUpRequest(
           repository: source.request, run: Snapshot.Run.id(startingAt: startedAt),
           creates: repositories.withLock { !$0.contains(entry) }, problems: failedHooks,
-          hostPaths: inventory.paths(on: source.node), acceptsMissing: acceptingMissing)
+          hostPaths: inventory.paths(on: source.node), acceptsMissing: acceptingMissing,
+          keepsOldBackups: hasSkippedHooks)
         let result = await backUp(source, request)
         if result != nil { repositories.withLock { _ = $0.insert(entry) } }
         missingEverywhere.formIntersection(result?.missingInclusions ?? [])
@@ -179,11 +194,37 @@ final class BackupRun: Sendable {
       for path in missingEverywhere.sorted() { note("\(path) of spec.include does not exist") }
       try await noteDataWithoutDaemon()
       for node in spec.excludedNodes where try await gateway.store.find(NodeRecord.key(node)) == nil {
-        outcome.withLock { $0.warnings.append("node/\(node) of spec.exclude is not a node of the cluster") }
+        warn("node/\(node) of spec.exclude is not a node of the cluster")
       }
     } catch {
       if !Task.isCancelled { note(error.message) }
     }
+  }
+
+  /// Gives every repository the present password, if the secret has a previous one. That includes the repositories of
+  /// nodes that are not backed up any more, since nobody would know their password otherwise.
+  private func changePasswords(of sources: BackupSources) async throws {
+    var isComplete = true
+    for source in sources.all {
+      guard let previous = source.previousPassword else { return }
+      progress.note(source.prefix + "changing the password")
+      let request = PasswordRequest(repository: source.reader.request, previous: previous)
+      do {
+        try await calls.changePassword(request.json, on: source.reader.node, gateway) { [progress] in
+          progress.note(source.prefix + $0)
+        }
+      } catch {
+        try Task.checkCancellation()
+        let entry = BackupHistory.entry(for: spec.repository, of: source.node)
+        let isExpected = source.presence != .removed && repositories.withLock { $0.contains(entry) }
+        if (error as? APIError)?.cause == .neverCreated, !isExpected { continue }
+        isComplete = false
+        warn(source.prefix + "the password was not changed: " + error.message)
+      }
+    }
+    guard isComplete else { return }
+    let name = BackupSources.previousPasswordName
+    warn("all repositories have the new password; remove \(name) from secret \(spec.secret)")
   }
 
   /// Backs up one node and adds its result to the run. Returns `nil` if that fails.
@@ -193,7 +234,11 @@ final class BackupRun: Sendable {
       result = try BackUpResult(
         await calls.backUp(request.json, on: source.node, gateway) { [progress] in progress.note(source.prefix + $0) })
     } catch {
-      if !Task.isCancelled { note(source.prefix + error.message) }
+      var problem = source.prefix + error.message
+      if (error as? APIError)?.isWrongPassword == true {
+        problem += "; to change the password, add the old one to the secret as \(BackupSources.previousPasswordName)"
+      }
+      if !Task.isCancelled { note(problem) }
       return nil
     }
     if result.leftOut == nil {

@@ -24,6 +24,8 @@ struct BackupSource: Sendable {
   let presence: Presence
   /// The request for the node itself. It has only the password of the node's own repository.
   let request: RepositoryRequest
+  /// The password that the node's repository had before, while the secret has a previous password.
+  let previousPassword: String?
 
   /// The request with which the leader reads the node's backups.
   var requestForLeader: RepositoryRequest {
@@ -49,6 +51,9 @@ struct BackupSource: Sendable {
 
 /// The sources of one Backup: the nodes of the cluster, and those that have left it.
 struct BackupSources: Sendable {
+  /// The name of the secret's value that holds the old password while it is being changed.
+  static let previousPasswordName = "PREVIOUS_RESTIC_PASSWORD"
+
   let spec: BackupSpec
   /// The nodes of the cluster that have a daemon. This node comes last.
   private(set) var members: [BackupSource] = []
@@ -56,10 +61,13 @@ struct BackupSources: Sendable {
   private(set) var former: [BackupSource] = []
   /// The request for the repository of the control planes, from which those of the workers are derived.
   private let request: RepositoryRequest
+  private let previousPassword: String?
 
   init(of backup: Resource, _ gateway: Gateway) async throws {
     spec = try BackupSpec(backup.spec)
-    let environment = try await Self.environment(secret: spec.secret, owner: backup.metadata.owner, gateway)
+    var environment = try await Self.environment(secret: spec.secret, owner: backup.metadata.owner, gateway)
+    // A worker must get neither password of the control planes.
+    previousPassword = environment.removeValue(forKey: Self.previousPasswordName)
     let restic = Restic(repository: spec.repository, environment: environment, options: spec.options)
     request = RepositoryRequest(restic: restic, spec: spec.json.with(["hooks": .none]), plan: backup.metadata.uid)
     for (node, isWorker) in try await gateway.daemons() {
@@ -80,9 +88,11 @@ struct BackupSources: Sendable {
 
   private func source(_ node: String?, isWorker: Bool, _ presence: BackupSource.Presence) -> BackupSource {
     let restic = isWorker ? request.restic.forWorker(node ?? "") : request.restic
+    let previous = previousPassword.map { isWorker ? Restic.password(ofWorker: node ?? "", derivedFrom: $0) : $0 }
     return BackupSource(
-      node: node, presence: presence, request: RepositoryRequest(restic: restic, spec: request.spec, plan: request.plan)
-    )
+      node: node, presence: presence,
+      request: RepositoryRequest(restic: restic, spec: request.spec, plan: request.plan),
+      previousPassword: previous)
   }
 
   private static func presence(of node: String?, _ gateway: Gateway) async throws -> BackupSource.Presence {
@@ -94,12 +104,13 @@ struct BackupSources: Sendable {
   }
 
   private static func environment(secret: String, owner: String, _ gateway: Gateway) async throws -> [String: String] {
+    let accepted = Restic.variables + [previousPasswordName]
     var environment: [String: String] = [:]
     for (name, value) in try await gateway.service((any SecretSource).self)?.secret(secret, owner: owner) ?? [:] {
       // Other variables, such as RESTIC_PASSWORD_COMMAND, would let whoever can change the secret run programs as root.
-      guard Restic.variables.contains(name) else {
+      guard accepted.contains(name) else {
         throw APIError.invalid(
-          "secret " + secret, "has the value \(name)", accepted: Restic.variables.joined(separator: ", "))
+          "secret " + secret, "has the value \(name)", accepted: accepted.joined(separator: ", "))
       }
       environment[name] = try Restic.trimmedSecret(value.exposed(), of: name)
     }

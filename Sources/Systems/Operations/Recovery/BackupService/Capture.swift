@@ -67,6 +67,7 @@ struct Capture: Sendable {
     defer { try? Files.removeTree(staging) }
     manifest.problems = problems + hostPaths.problems
     manifest.warnings = hostPaths.warnings
+    manifest.missingDisks = hostPaths.missingDisks
     try await storeStateBase(parent: previous.last { $0.role == .base }?.id)
     let hostRoots = try await storeHostBase(of: hostPaths.roots, parent: previous.last { $0.role == .host }?.id)
     // The store is copied before the data, so that the backup declares nothing whose data it lacks.

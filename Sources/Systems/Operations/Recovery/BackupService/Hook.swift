@@ -33,6 +33,17 @@ struct Hook: Sendable {
     guard before + after != [] else { throw .invalid(path, "has no command", accepted: "before, after, or both") }
   }
 
+  /// Returns whether the hook's workload does not run because it has been stopped, as by `aether stop`.
+  func isWorkloadStopped(of backup: Resource, _ gateway: Gateway) async throws -> Bool {
+    let owner = owner ?? backup.metadata.owner
+    let cells = try await gateway.store.all(kind: V1.Cell.kind, owner: owner)
+    guard (try? cell(among: cells, gateway.kinds)) == nil else { return false }
+    var keys = [V1.Cell.kind, V1.Deployment.kind, V1.Pod.kind].map { ResourceKey(owner: owner, kind: $0, name: target) }
+    if let pod = ResourceName.parent(target) { keys.append(ResourceKey(owner: owner, kind: V1.Pod.kind, name: pod)) }
+    for key in keys where try await gateway.store.find(key)?.spec["stopped"] == true { return true }
+    return false
+  }
+
   /// Runs one of the hook's commands. It throws if the command fails or exceeds the timeout.
   ///
   /// - Parameter keepsWaiting: Returns whether to wait for the workload if it is not running, as after a reboot.

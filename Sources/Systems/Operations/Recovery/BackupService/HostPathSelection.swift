@@ -49,6 +49,8 @@ struct HostPathSelection: Sendable {
   private(set) var warnings: [String] = []
   /// The entries of `spec.include` that do not exist on this node.
   private(set) var missingInclusions: [String] = []
+  /// The mount points at, above or below a saved path whose disks only earlier backups have.
+  private(set) var missingDisks: [String] = []
 
   /// What the next run must know about this one.
   private(set) var record = EarlierHostPaths()
@@ -94,12 +96,12 @@ struct HostPathSelection: Sendable {
     // Looking into a mount point mounts a disk that is only mounted on demand.
     for point in earlier.mountPoints { _ = Files.exists(point + "/.") }
     let mounts = try MountTable()
-    let missingDisks = Set(earlier.mountPoints).subtracting(mounts.diskMountPoints)
+    let unmounted = Set(earlier.mountPoints).subtracting(mounts.diskMountPoints)
     for path in earlier.ofProjects where !record.ofProjects.contains(path) && !isExcluded(path) {
-      addUnused(path, isOnMissingDisk: missingDisks.contains(where: path.lies))
+      addUnused(path, isOnMissingDisk: unmounted.contains(where: path.lies))
     }
     mergeNestedRoots(mounts)
-    checkDisks(present: mounts.diskMountPoints, missing: missingDisks)
+    checkDisks(present: mounts.diskMountPoints, missing: unmounted)
     for path in written where !isWanted(path) { noteIfLeftOut(path) }
     if !leftOut.isEmpty { warnings.insert(Self.warning(about: leftOut), at: 0) }
     for path in spec.excludedPaths where path.contains("*") && !Files.exists(path) {
@@ -199,6 +201,7 @@ struct HostPathSelection: Sendable {
       guard isAbove || isBelow else { continue }
       record.mountPoints.append(point)
       guard missing.contains(point) else { continue }
+      missingDisks.append(point)
       problems.append(
         "the disk at \(point) is not mounted, and earlier backups have its files; \(Self.adviceForMissing)")
     }

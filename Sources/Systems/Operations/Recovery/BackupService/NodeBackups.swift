@@ -32,6 +32,13 @@ struct NodeBackups: Sendable {
     }
   }
 
+  /// Replaces the previous password of a repository, unless that has been done before.
+  func changePassword(_ request: PasswordRequest, _ report: @escaping NodeCall.ProgressHandler) async throws {
+    try requireOriginal()
+    let repository = try NodeRepository(request.repository, layout, locks, report: report)
+    try await repository.exclusively(for: .writing) { try await repository.changePassword(from: request.previous) }
+  }
+
   private func requireOriginal() throws {
     guard layout.context.isRehearsal else { return }
     throw APIError(.failedPrecondition, "this host is rehearsing a restore, and does not write to the repository")
@@ -81,7 +88,7 @@ struct NodeBackups: Sendable {
     do {
       try await maintenance.verify(percent: spec.verifiedPercent)
       // Old backups may have what this one lacks.
-      if result.problems.isEmpty {
+      if result.problems.isEmpty, !request.keepsOldBackups {
         try await maintenance.prune(earlier, latest: run, spec.retention, layout.context.clock)
       }
     } catch let error as APIError where error.cause == .locked {
@@ -95,6 +102,10 @@ struct NodeBackups: Sendable {
       }
     } catch {
       result.problems.append(error.message)
+    }
+    if snapshots.hasNamesake(after: installation, of: repository.host) {
+      result.warnings.append(
+        "another host named \(repository.host) also writes to this repository; rename one, or give each a repository")
     }
     if repository.sharesDiskWithState { result.warnings.append("the repository is on the same disk as the state") }
     return result

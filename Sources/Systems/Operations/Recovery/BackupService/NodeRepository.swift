@@ -127,6 +127,15 @@ struct NodeRepository: Sendable {
     }
   }
 
+  /// Gives the repository its present password, if it still has the previous one.
+  func changePassword(from previous: String) async throws {
+    do {
+      _ = try await snapshots()
+    } catch let error as APIError where error.isWrongPassword {
+      try await restic.changePassword(from: previous)
+    }
+  }
+
   /// Returns the path of a file that records a fact about the repository. These files are backed up too.
   func markerPath(_ fact: String) throws -> String { try "\(markerFolder())/\(digest)-\(fact)" }
 
@@ -142,6 +151,12 @@ struct NodeRepository: Sendable {
       try Files.replace(file, with: Array(id.utf8), durable: true)
     }
     return try Files.text(file)
+  }
+
+  /// Returns the ``Snapshot/installation`` of this node, or `nil` before its first backup.
+  func recordedInstallation() throws -> String? {
+    let file = "\(layout.state)/\(StateRestore.repositoriesFolder)/installation"
+    return Files.exists(file) ? try Files.text(file) : nil
   }
 
   private func markerFolder() throws -> String {

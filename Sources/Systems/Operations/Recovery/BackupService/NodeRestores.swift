@@ -40,7 +40,7 @@ final class NodeRestores: Sendable {
   /// Returns whether the requested backup has the item.
   func find(_ request: FetchRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> ItemPresence {
     let repository = try NodeRepository(request.repository, layout, locks, report: report)
-    let search = BackupSearch(request, repository.restic, try await repository.snapshotsOfNode())
+    let search = try await BackupSearch(request, in: repository)
     guard let found = try await search.backupWithItem(into: "") else { return .absent }
     return found.isOfPredecessor ? .inBackupOfPredecessor : .inRequestedBackup
   }
@@ -53,7 +53,7 @@ final class NodeRestores: Sendable {
   {
     let repository = try NodeRepository(request.repository, layout, locks, report: report)
     return try await repository.exclusively(for: .pruning) {
-      let search = BackupSearch(request, repository.restic, try await repository.snapshotsOfNode())
+      let search = try await BackupSearch(request, in: repository)
       guard let (download, isOfPredecessor) = try await search.backupWithItem(into: output + ".download") else {
         throw try await search.errorForAbsence()
       }
@@ -61,6 +61,7 @@ final class NodeRestores: Sendable {
         let snapshot = download.snapshot
         report(Restic.warningPrefix + "using backup \(snapshot.run.id) of an earlier node named \(snapshot.host)")
       }
+      if let warning = try search.checkCompleteness(of: download) { report(Restic.warningPrefix + warning) }
       switch request.item {
       case .resource(let key, _): return try await Self.fetch(key, from: download, into: output, report)
       case .hostPath(let path, _):

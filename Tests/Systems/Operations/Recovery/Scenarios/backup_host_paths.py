@@ -113,6 +113,9 @@ def a_disk_that_is_not_mounted_lets_no_backup_expire(node):
         node.sh("umount disk; mkdir disk/db; touch disk/db/table")
         for _ in range(2):
             node.refuses(RUN, f"the disk at {node.folder}/disk is not mounted")
+        node.refuses(f"{RESTORE} $PWD/disk/db --as $PWD/copy", f"the last complete one with --from {first}")
+        result = node.result(f"{RESTORE} $PWD/disk/db --as $PWD/bare --from {last_run(node)['id']}")
+        assert result.returncode == 0 and "is incomplete (the disk at" in result.stderr, result
         node.sh(f"{RESTORE} $PWD/disk/db --as $PWD/copy --from {first}")
         same(node.sh("cat copy/table"), "rows")
         node.sh(f"{RUN} --accept-missing; {RUN}; mount -t tmpfs none disk; mkdir disk/db; {RUN}")

@@ -2,11 +2,13 @@
 
 import json
 import os
+import re
 import socket
 import subprocess
 
+from cluster import clustered
 from holders import declare_backup, document, shut_down
-from node import PROJECT, Skipped, free_port, main, read, same, scenario, until
+from node import PROJECT, Node, Skipped, free_port, main, read, same, scenario, until
 from restic_versions import use_private_mounts, with_both_restics
 from wall_clock import DAY, WallClock
 
@@ -157,6 +159,80 @@ def a_wrong_clock_neither_reorders_nor_removes_backups(node):
     node.start(clock.prefix)
     node.sh(RUN)
     same(run_ids(node), [made[-1], status(node)["lastRun"]["id"]])
+
+
+@scenario
+def two_hosts_with_one_name_share_a_repository(node):
+    other = Node()
+    try:
+        for host in [node, other]:
+            start_database(host)
+            declare_backup(host, node.folder + "/repository", verifyPercent=0)
+        other.sh("aether exec db -- sh -c 'echo other rows >/srv/table'")
+        node.sh(RUN)
+        other.sh(RUN)
+        same(restored_table(node), "rows")
+        assert "also writes to this repository" in node.result(RUN).stderr
+    finally:
+        other.remove()
+
+    listed = [line.split()[1] for line in node.sh("aetherd restore repository --list").splitlines()]
+    node.refuses("aetherd restore --root spare repository", ", ".join(sorted(listed[:2])))
+    node.sh(f"aetherd restore --root spare repository --node {listed[1]}")
+    same(node.sh("cat spare/volumes/*/live/files/data/table"), "other rows")
+
+
+@clustered(workers=2)
+def the_password_of_all_repositories_is_changed(cluster):
+    leader = cluster.leader
+    leader.sh("aether node cordon c1; aether node cordon w1; aether run --rm -v data:/srv -- touch /srv/rows")
+    declare_backup(leader, verifyPercent=0)
+    leader.sh(RUN)
+    shut_down(cluster["w2"])
+    leader.sh("aether node remove w2 --force")
+
+    declare_backup(leader, variables={"RESTIC_PASSWORD": "battery staple"})
+    leader.refuses(RUN, "as PREVIOUS_RESTIC_PASSWORD")
+    both = {"RESTIC_PASSWORD": "battery staple", "PREVIOUS_RESTIC_PASSWORD": "correct horse"}
+    declare_backup(leader, variables=both, verifyPercent=0)
+    result = leader.result(RUN)
+    assert result.returncode == 0 and "all repositories have the new password" in result.stderr, result
+
+    declare_backup(leader, variables={"RESTIC_PASSWORD": "battery staple"})
+    same(len(run_ids(leader)), 5)
+    for name in ["c1", "w1"]:
+        listing = f"aetherd restore repository --list --node {name}"
+        leader.refuses(f"RESTIC_PASSWORD='correct horse' {listing}", "wrong password")
+    leader.sh("aetherd restore --root spare repository --node w2; ls spare/volumes/*/live/files/data/rows")
+
+
+@scenario
+def the_hook_of_a_stopped_workload_is_skipped(node):
+    node.start()
+    container = {"name": "main", "command": ["sleep", "1000"], "stop": {"gracePeriod": "0s"}}
+    node.apply("Pod", "db", containers=[container])
+    hook = {"in": "db/main", "before": ["true"], "after": ["true"]}
+    declare_backup(node, hooks=[hook], keep={"last": 1}, verifyPercent=0)
+    node.sh(f"{RUN}; aether stop db")
+    result = node.result(RUN)
+    assert result.returncode == 0 and "the hook in db/main was skipped" in result.stderr, result
+    same(len(run_ids(node)), 2)
+    node.sh("aether delete pod db")
+    node.refuses(RUN, "no such workload is running")
+
+
+@scenario
+def a_repository_without_room_for_a_lock_says_so(node):
+    node.sh("mkdir disk; mount -t tmpfs -o size=8m none disk")
+    try:
+        node.start()
+        declare_backup(node, node.folder + "/disk/repository")
+        node.sh("restic -q --no-cache -r disk/repository init")
+        node.sh("head -c 9M /dev/zero >disk/filler", status=1)
+        message = node.result(RUN).stderr
+        assert "no space left" in message and not re.search(r"\.go:\d", message), message
+    finally:
+        node.sh("umount -l disk")
 
 
 use_private_mounts()
