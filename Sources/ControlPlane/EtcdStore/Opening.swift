@@ -122,7 +122,8 @@ public struct StoreLocation: Sendable {
     return try ResourceStore(path: own, options: options)
   }
 
-  private func ownHasResources() async throws -> Bool {
+  /// Returns whether there is a store in ``own`` that is not empty.
+  public func ownHasResources() async throws -> Bool {
     Files.isDirectory(own) ? try await holdsResources(ResourceStore(path: own)) : false
   }
 

@@ -197,6 +197,11 @@ enum Daemon {
     guard ControlSocket.daemon(in: configuration.paths.runtime) == .none else {
       throw APIError(.failedPrecondition, "another daemon is running with the state \(configuration.paths.state)")
     }
+    if Files.isDirectory(configuration.store.own) {
+      try await FullDisk.withReserve(configuration) {
+        try await ManagedEtcd.removeEmptyStore(state: configuration.paths.state)
+      }
+    }
     return try await ManagedEtcd.start(state: configuration.paths.state)
   }
 

@@ -1,10 +1,14 @@
 import CellService
 import Logging
 import Node
+import Synchronization
 import System
 
 /// Lets the daemon start and keep running on a disk that workloads have filled.
 enum FullDisk {
+  /// How long workloads stay frozen while a store in etcd is opened, since etcd may take any time to answer.
+  private static let freezeTimeWithEtcd = Duration.seconds(5)
+
   /// Starts a task that keeps the disk reserve filled and logs when the disk becomes nearly full, until it is
   /// cancelled.
   static func watch(_ configuration: Configuration) -> Task<Void, Never>? {
@@ -43,10 +47,18 @@ enum FullDisk {
       return try await open()
     }
     Logger("aetherd").warning("the disk is full; starting with the reserve")
-    // A failure to freeze is ignored, since the reserve may still be enough. With etcd nothing is frozen, since waiting
-    // for it could take too long.
-    let freeze = configuration.etcd == nil ? try? CellService.freezeWork(configuration.paths.services) : nil
-    defer { freeze?.thaw() }
+    // A failure to freeze is ignored, since the reserve may still be enough.
+    let freeze = Mutex(try? CellService.freezeWork(configuration.paths.services))
+    let thaw: @Sendable () -> Void = { freeze.withLock { $0.take()?.thaw() } }
+    let usesEtcd = configuration.etcd != nil
+    let thawingLater = Task {
+      guard usesEtcd, (try? await Task.sleep(for: freezeTimeWithEtcd)) != nil else { return }
+      thaw()
+    }
+    defer {
+      thawingLater.cancel()
+      thaw()
+    }
     let giveBack = DiskReserve.borrow(DiskReserve.bytesMax)
     defer { giveBack() }
     return try await open()

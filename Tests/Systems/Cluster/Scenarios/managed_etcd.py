@@ -199,6 +199,28 @@ def a_member_survives_a_full_disk(_):
 
 
 @scenario
+def a_follower_starts_on_a_full_disk(_):
+    with ManagedHosts() as hosts:
+        leader, follower = [hosts.standalone(name) for name in ["c1", "c2"]]
+        hosts.stop("c2")
+        follower.sh("cp -a state/store empty-store; mount -t tmpfs -o size=512m,mode=711 tmpfs state")
+        try:
+            follower.start()
+            follower.sh("aether node join -", leader.sh("aether node init"))
+            hosts.wait_until_connected("c1", "c2")
+            follower.kill()
+            # A host has this store from its time before the join.
+            follower.sh("rm -rf state/store; cp -a empty-store state/store")
+            follower.sh("head -c 512M /dev/zero >state/filler", status=1)
+            follower.start()
+            assert not os.path.exists(follower.root + "/store")
+        finally:
+            follower.kill()
+            follower.result(f"aetherd end-work --root {follower.root}")
+            sh(f"umount --lazy {follower.root}")
+
+
+@scenario
 def free_space_is_returned(_):
     with ManagedHosts() as hosts:
         hosts.form("c1")

@@ -81,6 +81,17 @@ public actor ManagedEtcd {
     return etcd
   }
 
+  /// Removes the store that a control plane had as a standalone host, if it is empty. Otherwise every start would open
+  /// it to look for a restored one, which needs room on the disk.
+  public static func removeEmptyStore(state: String) async throws {
+    // A founding member moves even an empty store into etcd.
+    guard let record = try EtcdRecord.read(in: state), record.phase != .founding else { return }
+    let location = StoreLocation(state: state, etcd: settings(of: record, state: state))
+    guard try await !location.ownHasResources() else { return }
+    // A mount point cannot be removed, and does no harm.
+    try? Files.removeTree(location.own)
+  }
+
   /// Stops the member for as long as this daemon runs.
   public func stop() {
     isStopped = true
@@ -123,7 +134,7 @@ public actor ManagedEtcd {
   private func prepareRestore() async throws {
     let restored = try ResourceStore(path: location.own)
     defer { restored.close() }
-    // A control plane that has joined still has the empty store of its time as a standalone host.
+    // A restored store has at least the Node of this control plane.
     guard try await !restored.contents(limit: 1).resources.isEmpty else { return }
     let planes = try await ControlPlanes.all(in: restored)
     if let running = await ControlPlanes.firstRunning(among: planes, except: record.name) {
