@@ -221,6 +221,29 @@ def a_follower_starts_on_a_full_disk(_):
 
 
 @scenario
+def a_control_plane_joins_after_another_has_changed_its_address(_):
+    with ManagedHosts() as hosts:
+        planes = ["c1", "c2", "c3"]
+        hosts.form(*planes)
+        hosts.wait_until_connected(*planes)
+        hosts.crash("c2")
+        # Connections to the old address time out, as they do behind a router.
+        sh(f"{hosts.enter('c1')} ip neighbor replace {hosts.addresses['c2']} lladdr 02:00:00:00:00:02 dev eth0")
+        hosts.readdress("c2", 102)
+        hosts.power_on("c2")
+        hosts.wait_until_connected(*planes)
+        pid = hosts.etcd_pid("c2")
+        hosts["c2"].sh(f"aether node init --address {hosts.addresses['c2']}")
+        until(lambda: hosts.etcd_pid("c2") not in [None, pid])
+        hosts.wait_until_connected(*planes)
+        hosts.crash("c3")
+        hosts.wait_connected("c3", connected=False)
+        hosts["c1"].sh("aether node remove c3")
+        hosts.standalone("c4").sh("aether node join -", hosts["c1"].sh("aether node token --control-plane"))
+        same(hosts.voters("c4"), ["c1", "c2", "c4"])
+
+
+@scenario
 def free_space_is_returned(_):
     with ManagedHosts() as hosts:
         hosts.form("c1")

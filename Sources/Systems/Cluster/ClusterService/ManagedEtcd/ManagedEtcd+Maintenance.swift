@@ -45,6 +45,9 @@ extension ManagedEtcd {
     if try running.configuration != EtcdProcess.wantedConfiguration(of: record, in: folder) {
       // Without a quorum, there are no turns, and nothing that a restart could interrupt.
       let needsTurn = await client.hasQuorum(within: .seconds(5))
+      // During the restart, the others open new connections for their messages. One to the old address would time out
+      // after this member is back. They would then count it as disconnected, and refuse to add any member.
+      if needsTurn { try await announceAddress() }
       let turn = needsTurn ? try await takeTurn() : nil
       if needsTurn, turn == nil { return false }
       logger.info("restarting etcd with its new configuration")
@@ -63,12 +66,17 @@ extension ManagedEtcd {
         record.initialMembers = [:]
       }
     }
+    try await announceAddress()
+    return true
+  }
+
+  /// Tells the other members this one's address, if it has changed.
+  private func announceAddress() async throws {
     let name = record.name
     let peerURL = record.peerURL
     if let own = try await client.listMembers().first(where: { $0.name == name }), own.peerUrls != [peerURL] {
       try await client.updateMember(own.id, peerURL: peerURL)
     }
-    return true
   }
 
   /// Defragments the database if that is worth it, and lets a full etcd accept writes again once it has room.
