@@ -116,6 +116,24 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
 
 
 @scenario
+def a_declared_server_that_was_undone_is_not_sent_again(node):
+    fleet = Fleet(node)
+    fleet.linux("pi")
+    node.sh(f"aether device set pi server.trial=1s server=udp://127.0.0.1:{free_port()}")
+    until(lambda: "it has undone spec.settings.server" in fleet.status("pi").get("message", ""))
+
+    # The other settings are still enforced, and that does not start another trial.
+    shell(fleet, "pi", "settings set server.trial 2s")
+    until(lambda: shell(fleet, "pi", "settings get server.trial").strip() == "1s")
+    same(shell(fleet, "pi", "settings get server").strip(), fleet.servers["udp"])
+
+    node.sh(f"aether device set pi server.trial=2m server={fleet.servers['websocket']}")
+    fleet.wait("pi", transport="websocket")
+    until(lambda: not fleet.status("pi").get("message"))
+    same(node.sh("aether device timeline pi").count("settingsUndone"), 1)
+
+
+@scenario
 def a_fleet_with_byzantine_devices(node):
     fleet = Fleet(node, mqtt=True)
     node.sh("aether firmware keygen key.pem")

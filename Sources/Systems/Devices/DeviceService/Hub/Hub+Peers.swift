@@ -40,6 +40,7 @@ extension Hub {
     (device.observation.isOnline, device.observation.seenAt) = (true, .now())
     figures.sessions[connection.transport.rawValue].increment()
     figures.online[connection.transport.rawValue].add(1)
+    concludeLinkTrial(of: device, description: connection.description)
     publish(connection, of: device)
     let early = peer.early
     (peer.early, peer.earlyFrames) = ([], 0)

@@ -8,6 +8,19 @@ import Net
 struct Upkeep {
   static let timeInterval = Duration.seconds(3600)
   static let retryDelay = Duration.seconds(5)
+  /// A device tries a change of these settings, and undoes it unless it reaches the daemon again.
+  static let linkSettings = ["server", "protocol", "encoding", "ip", "wifi.ssid"]
+  /// Each such trial takes the device offline, so one that has failed is repeated only after this long.
+  static let linkRetryDelay = Duration.seconds(3600)
+
+  /// A change of link settings that the device has accepted.
+  struct LinkTrial {
+    var changes: [DataItem.Member]
+    /// The `spec.settings` from which the changes came.
+    var declared: [String: String]
+    /// When to send the changes again. It is set once the device has come back without them.
+    var retryAt: Timestamp?
+  }
 
   var isRunning = false
   var isWanted = false
@@ -16,6 +29,7 @@ struct Upkeep {
   /// What the device has said or implied.
   var ownProfile = ""
   var settingsProblem: String?
+  var linkTrial: LinkTrial?
   var configurations = TokenBucket()
 }
 
@@ -50,6 +64,7 @@ extension Hub {
     var times: [Timestamp?] = [device.upkeep.timeDueAt]
     let retryAt = { Timestamp.now() + Upkeep.retryDelay }
     do { try await provision(device, peer) } catch { times.append(retryAt()) }
+    times.append(undoneTrial(of: device)?.retryAt)
     do { try await completeCertificate(of: device) } catch { times.append(retryAt()) }
     do { times.append(try await renewKey(of: device)) } catch { times.append(retryAt()) }
     do { times.append(try await runCommands(of: device)) } catch { times.append(retryAt()) }
@@ -72,14 +87,52 @@ extension Hub {
   /// Why the device does not have the declared settings.
   func unsettled(_ device: Entry) -> String? {
     switch device.observation.connection?.version {
-    case 2: settingChanges(of: device).isEmpty ? nil : device.upkeep.settingsProblem ?? "it has yet to get its settings"
+    case 2: settingChanges(of: device).isEmpty ? nil : settingsProblem(of: device)
     case 1: device.spec.settings.isEmpty ? nil : "devices of version 1 have no settings"
     default: nil
     }
   }
 
+  private func settingsProblem(of device: Entry) -> String {
+    if let problem = device.upkeep.settingsProblem { return problem }
+    guard let trial = undoneTrial(of: device) else { return "it has yet to get its settings" }
+    let fields = trial.changes.map { "spec.settings." + String(decoding: $0.name, as: UTF8.self) }
+    return "it has undone \(fields.joined(separator: ", ")), because it could not reach the daemon; "
+      + "it tries again each hour, or when spec.settings changes"
+  }
+
+  /// Notes whether a device that begins a session has kept the link settings that it was sent last.
+  func concludeLinkTrial(of device: Entry, description: DataItem) {
+    guard let trial = device.upkeep.linkTrial else { return }
+    let present = description["settings"].members ?? []
+    let isKept = trial.changes.allSatisfy(present.contains)
+    if isKept {
+      device.upkeep.linkTrial = nil
+    } else if trial.retryAt == nil {
+      device.upkeep.linkTrial?.retryAt = .now() + Upkeep.linkRetryDelay
+    }
+  }
+
+  /// Returns the trial that the device has undone, for as long as it must not be repeated.
+  private func undoneTrial(of device: Entry) -> Upkeep.LinkTrial? {
+    guard let trial = device.upkeep.linkTrial, let retryAt = trial.retryAt else { return nil }
+    return trial.declared == device.spec.settings && .now() < retryAt ? trial : nil
+  }
+
+  private static func setsLink(_ change: DataItem.Member) -> Bool {
+    change.value != .null && Upkeep.linkSettings.contains(String(decoding: change.name, as: UTF8.self))
+  }
+
   private func provision(_ device: Entry, _ peer: Peer) async throws(APIError) {
-    let (changes, names) = (settingChanges(of: device), device.spec.settings.keys.sorted())
+    let declared = device.spec.settings
+    let names = declared.keys.sorted()
+    var changes = settingChanges(of: device)
+    if undoneTrial(of: device) == nil {
+      // A trial that was undone is over once it may be repeated.
+      if device.upkeep.linkTrial?.retryAt != nil { device.upkeep.linkTrial = nil }
+    } else {
+      changes.removeAll(where: Self.setsLink)
+    }
     if !changes.isEmpty {
       guard device.upkeep.configurations.take(perSecond: 1, burst: 20, now: now) else {
         throw APIError(.rateLimited, "the device keeps changing its settings")
@@ -92,6 +145,8 @@ extension Hub {
         throw error
       }
       device.upkeep.settingsProblem = nil
+      let linkChanges = changes.filter(Self.setsLink)
+      if !linkChanges.isEmpty { device.upkeep.linkTrial = Upkeep.LinkTrial(changes: linkChanges, declared: declared) }
       changeConnection(of: device) { connection in
         let kept = (connection.description["settings"].members ?? []).filter { old in
           !changes.contains { $0.name == old.name }
