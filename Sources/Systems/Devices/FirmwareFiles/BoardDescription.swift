@@ -17,15 +17,29 @@ public struct BoardDescription: Sendable, Equatable {
     }
   }
 
+  /// The optional parts of an application that have settings. The values are the constants `FEATURE_*` in port.h.
+  public struct Features: OptionSet, Sendable {
+    public static let bluetooth = Features(rawValue: 1)
+    public static let radio = Features(rawValue: 2)
+
+    public let rawValue: UInt32
+
+    public init(rawValue: UInt32) { self.rawValue = rawValue }
+  }
+
   /// The bytes with which a description begins. They are followed by the board's name and `wordCount` 32-bit words.
   private static let mark = Array("Aether board 1\0\0".utf8)
   private static let nameBytes = 32
   private static let wordCount = 20
+  /// The bytes that follow those words if the description lists features. One more word then holds the features.
+  private static let featuresMark = Array("Feature\0".utf8)
 
   public var format = FileFormat.binary
   public var hasNetwork = true
   /// Whether that network is Wi-Fi.
   public var hasWiFi = false
+  /// The features, or `nil` if the description does not list them, as in older firmware and in ports of others.
+  public var features: Features?
   /// The address at which the processor sees the start of the flash.
   public var address: UInt32 = 0
   /// The number of bytes of the flash that a programmer can write.
@@ -53,6 +67,7 @@ public struct BoardDescription: Sendable, Equatable {
     }
     hasNetwork = words[1] != 0
     hasWiFi = words[1] == 2
+    features = Self.features(in: code, at: nameStart + Self.nameBytes + 4 * Self.wordCount)
     address = UInt32(words[2])
     programmable = words[3]
     layout = FlashLayout(
@@ -67,6 +82,12 @@ public struct BoardDescription: Sendable, Equatable {
     guard hasValidName, hasValidSectors, fitsAddressSpace, flashSize <= FirmwareFile.bytesMax, isAligned else {
       throw FirmwareFileError("the code has a description of its board that is not valid; check the port's layout.h")
     }
+  }
+
+  private static func features(in code: [UInt8], at offset: Int) -> Features? {
+    let wordOffset = offset + featuresMark.count
+    guard wordOffset + 4 <= code.count, code[offset...].starts(with: featuresMark) else { return nil }
+    return Features(rawValue: UInt32(code.little(4, at: wordOffset)))
   }
 
   public var name: String { String(decoding: layout.board, as: UTF8.self) }

@@ -293,7 +293,9 @@ def flashing_a_pico_whose_port_vanishes(node):
 @scenario
 def the_file_for_a_pico2(node):
     """No emulator runs it, so its blocks are compared with what the boot ROM of the RP2350 accepts."""
-    node.sh(f"aether device image pico2 . --firmware {BUILT} --no-enrol")
+    image = f"aether device image pico2 . --firmware {BUILT} --no-enrol"
+    node.refuses(f"{image} --set ip=192.168.1.50/24", "--set ip needs firmware that is built with the feature wifi")
+    node.sh(image)
     blocks = list(struct.iter_unpack("<8I476xI", Path(node.folder, "pico2.uf2").read_bytes()))
     addresses = [block[3] for block in blocks]
     for number, (block, address) in enumerate(zip(blocks, addresses)):

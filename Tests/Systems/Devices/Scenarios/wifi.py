@@ -185,6 +185,11 @@ def each_link_and_the_settings_of_the_network(node):
 def firmware_without_wifi_refuses_a_network(node):
     Fleet(node)
     node.refuses(f"aether device image {MPS2.name} . --firmware {BUILT} --no-enrol {CREDENTIALS}", "the feature wifi")
+    image = f"aether device image {MPS2.name} . --firmware {FIRMWARE} --no-enrol"
+    node.refuses(
+        f"{image} --set wifi.password=gr33n", "wifi.password is not a setting; accepted: wifi.ssid, secret.wifi"
+    )
+    node.refuses(f"{image} --set radio.power=20", "radio.power is not a setting; accepted: radio")
     Boards(node, 1)
     node.refuses("aether device shell board-1 settings set wifi.ssid Garden >&2", "the feature wifi")
 

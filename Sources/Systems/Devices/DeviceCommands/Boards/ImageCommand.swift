@@ -40,7 +40,7 @@ enum ImageCommand {
       try BoardEnrolment.check(arguments)
       let flash = try BoardFirmware(folder: arguments.value("firmware"), board: board).flash()
       try BoardEnrolment.check(arguments, hasNetwork: flash.board.hasNetwork)
-      try checkWiFi(factory.settings, for: flash.board, arguments)
+      try checkFeatures(factory.settings, for: flash.board, arguments)
       let path = try path(for: flash.board, arguments)
       let enrolment =
         arguments.flag("no-enrol")
@@ -73,6 +73,7 @@ enum ImageCommand {
   /// Returns the validated settings from `--set`, sorted by name.
   private static func settings(_ arguments: ParsedArguments) throws -> [DataItem.Member] {
     try RunCommands.pairs("set", arguments).sorted(by: <).map { name, value in
+      try checkSpelling(ofSetting: name, arguments)
       if let problem = Device.problem(with: setting(name, value)) {
         throw UsageError("--set: \(String(decoding: problem, as: UTF8.self))", path: arguments.path)
       }
@@ -84,16 +85,45 @@ enum ImageCommand {
     }
   }
 
-  /// Throws if the settings name a Wi-Fi network that the firmware could not join.
-  private static func checkWiFi(
-    _ settings: [DataItem.Member], for board: BoardDescription, _ arguments: ParsedArguments
-  )
-    throws(UsageError)
-  {
-    guard !board.hasWiFi, settings.contains(where: { $0.name.spells("wifi.ssid") }) else { return }
+  /// Throws if a name looks like a setting of Wi-Fi, Bluetooth or the LoRa radio, but is none. A board would store it
+  /// without effect, and would show a password under such a name in its list of settings.
+  private static func checkSpelling(ofSetting name: String, _ arguments: ParsedArguments) throws(UsageError) {
+    let accepted: [String]
+    switch name.prefix(while: { $0 != "." }).lowercased() {
+    case "wifi": accepted = ["wifi.ssid", "secret.wifi"]
+    case "bluetooth": accepted = ["bluetooth.baud", "bluetooth.capabilities"]
+    case "radio", "lora": accepted = ["radio"]
+    default: return
+    }
+    guard !accepted.contains(name) else { return }
     throw UsageError(
-      "--set wifi.ssid needs firmware that is built with the feature wifi; give its directory as --firmware",
-      path: arguments.path)
+      "--set: \(name) is not a setting; accepted: \(accepted.joined(separator: ", "))", path: arguments.path)
+  }
+
+  /// Throws if a setting needs a feature that the firmware lacks. A board does not refuse its first settings itself.
+  private static func checkFeatures(
+    _ settings: [DataItem.Member], for board: BoardDescription, _ arguments: ParsedArguments
+  ) throws(UsageError) {
+    for setting in settings {
+      let name = String(decoding: setting.name, as: UTF8.self)
+      guard let feature = missingFeature(for: name, on: board) else { continue }
+      throw UsageError(
+        "--set \(name) needs firmware that is built with the feature \(feature); give its directory as --firmware",
+        path: arguments.path)
+    }
+  }
+
+  /// Returns the name of the feature that a setting needs, if the firmware is known to lack it.
+  private static func missingFeature(for setting: String, on board: BoardDescription) -> String? {
+    // Firmware that does not list its features may have any of them.
+    let features = board.features ?? [.bluetooth, .radio]
+    switch setting {
+    case "wifi.ssid": return board.hasWiFi ? nil : "wifi"
+    case "ip", "ntp": return board.hasNetwork ? nil : "wifi"
+    case "bluetooth.baud", "bluetooth.capabilities": return features.contains(.bluetooth) ? nil : "bluetooth"
+    case "radio": return features.contains(.radio) ? nil : "radio"
+    default: return nil
+    }
   }
 
   /// Returns the path of the output file. Programmers go by the suffix, and ignore a file with another one.
