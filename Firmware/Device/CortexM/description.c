@@ -16,7 +16,9 @@ static const port_description description = {
     .primary = {PRIMARY_OFFSET, SLOT_SIZE},
     .secondary = {SECONDARY_OFFSET, SLOT_SIZE},
     .storage = {STORAGE_OFFSET, STORAGE_SIZE},
-    .seed = {SEED_OFFSET, SEED_SIZE}};
+    .seed = {SEED_OFFSET, SEED_SIZE},
+    .features_mark = PORT_FEATURES_MARK,
+    .features = (HAS_BLUETOOTH ? FEATURE_BLUETOOTH : 0) | (HAS_RADIO ? FEATURE_RADIO : 0)};
 
 const port_description *port_describe(void) { return &description; }
 const char *port_name(void) { return description.name; }

@@ -18,7 +18,9 @@ typedef struct {
 
 enum { FILE_BIN, FILE_HEX };
 enum { NETWORK_NONE, NETWORK_ETHERNET, NETWORK_WIFI };
+enum { FEATURE_BLUETOOTH = 1, FEATURE_RADIO = 2 };
 #define PORT_MARK "Aether board 1\0"
+#define PORT_FEATURES_MARK "Feature"
 
 // `aether firmware` finds this in the code by its mark, so that images name their board.
 typedef struct {
@@ -34,6 +36,10 @@ typedef struct {
   // `block_size` is erased at once where the slots hold images. A slot ends with a spare block and a trailer.
   uint32_t sector_size, block_size;
   port_region bootloader, keys, record, primary, secondary, storage, seed;
+  // Optional: PORT_FEATURES_MARK and a sum of the constants FEATURE_*. `aether device image` then refuses the settings of
+  // features that are missing.
+  char features_mark[8];
+  uint32_t features;
 } port_description;
 
 // Optional: the layout of mps2-an386, without a name. Where another system boots and updates the board, give only `storage` and

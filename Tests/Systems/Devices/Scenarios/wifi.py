@@ -190,6 +190,8 @@ def firmware_without_wifi_refuses_a_network(node):
         f"{image} --set wifi.password=gr33n", "wifi.password is not a setting; accepted: wifi.ssid, secret.wifi"
     )
     node.refuses(f"{image} --set radio.power=20", "radio.power is not a setting; accepted: radio")
+    node.refuses(f"{image} --set radio=sx1276,eu868,17,20", "the feature radio")
+    node.refuses(f"{image} --set bluetooth.baud=115200", "the feature bluetooth")
     Boards(node, 1)
     node.refuses("aether device shell board-1 settings set wifi.ssid Garden >&2", "the feature wifi")
 
