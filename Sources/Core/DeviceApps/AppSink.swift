@@ -87,7 +87,10 @@ final class AppSink: TransferSink {
     let memoryBytes = number("memory", upTo: 1 << 30)
     let isBelowTotal = record.memoryBytes < part.limits.totalBytes
     if memoryBytes > record.memoryBytes, isBelowTotal {
-      return .failed(.parseError, reason: record.exceededMemoryQuota)
+      let reason = [UInt8].text(
+        "memory: the module begins with % bytes, more than the quota of % bytes", .digits(memoryBytes),
+        .digits(record.memoryBytes))
+      return .failed(.parseError, reason: reason)
     }
     let overhead = Store.bytesNeeded(
       functions: number("functions", upTo: 1 << 22), largestFunctionBytes: number("largestFunction", upTo: 1 << 24))

@@ -118,6 +118,9 @@ extension Device {
       accepted = "a token of at least 16 characters of ASCII, without spaces"
     }
     if name.spells("bluetooth.baud"), !(9600...4_000_000).contains(value.decimal ?? 0) { accepted = "9600 to 4000000" }
+    if name.spells("bluetooth.capabilities"), value.decimal == nil {
+      accepted = "a sum of capabilities in decimal, such as 32768 for hid"
+    }
     if name.spells("sensors"), SensorChip.list(value) == nil { accepted = SensorChip.accepted }
     if name.spells("buttons"), ButtonWiring.list(value) == nil { accepted = ButtonWiring.accepted }
     if name.spells("display"), DisplayWiring(value) == nil { accepted = DisplayWiring.accepted }

@@ -87,7 +87,9 @@ struct LargeAppTests {
     #expect(
       bench.begin("app", [], ["needs": needs]).reason
         == "the device has too little free RAM for the app: it needs at least 154504 bytes, and 150000 are free")
-    #expect(bench.begin("app", [], ["needs": needs, "memory": .integer(1 << 16)]).reason.hasPrefix("memory:"))
+    #expect(
+      bench.begin("app", [], ["needs": needs, "memory": .integer(1 << 16)]).reason
+        == "memory: the module begins with 131072 bytes, more than the quota of 65536 bytes")
     let absurd: DataItem = ["memory": .integer(.max), "functions": .integer(.max), "largestFunction": .integer(.min)]
     #expect(bench.begin("app", [], ["needs": absurd]).reason.hasPrefix("the device has too little free RAM"))
     #expect(bench.flash.operations == (try Bench()).flash.operations)

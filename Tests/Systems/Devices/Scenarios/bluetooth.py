@@ -297,6 +297,7 @@ def a_controller_that_fails_is_named_and_recovers(node):
     device = LinuxDevice(node)
     radio = device.radio
     node.refuses("aether device shell pi settings set bluetooth.baud fast >&2", "bluetooth.baud must be 9600 to")
+    node.refuses("aether device shell pi settings set bluetooth.capabilities hid >&2", "such as 32768 for hid")
     phone = device.paired_phone()
 
     def reconnect():
