@@ -82,7 +82,7 @@ firmware-library: ## Build the runtime of devices for Zephyr or ESP-IDF into .bu
 # Signing needs no release.
 SIGNER := $(if $(wildcard $(BIN)/aether),$(CONFIGURATION),debug)
 FIRMWARE = .build/board$(shell BOARD="$(BOARD)" FEATURES="$(FEATURES)"; source scripts/building/features; echo "$$feature_suffix")$(if $(wildcard Firmware/Device/Ports/$(filter-out mps2-an386,$(BOARD))/layout.h),/$(BOARD))
-firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign the firmware of boards into .build/board: [BOARD=pico FEATURES="apps wifi" VERSION=1.3.0 KEY=FILE]
+firmware: board $(if $(filter debug,$(SIGNER)),programs,build) ## Build and sign the firmware of boards into .build/board: [BOARD=pico FEATURES="apps wifi" VERSION=1.3.0 KEY=FILE]
 	@.build/$(SIGNER)/aether firmware assemble --firmware $(FIRMWARE) -o $(FIRMWARE) $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
 
 run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything

@@ -172,7 +172,8 @@ enum RegistryCommands {
     var status: Int32 = 0
     while true {
       if isInteractive { try Output.write("\(arguments.operand("NAME") ?? "")> ") }
-      guard let line = readLine(), line != "exit" else { return status }
+      // A script that was saved on Windows may begin with a byte order mark.
+      guard let line = readLine().map({ String($0.trimmingPrefix("\u{FEFF}")) }), line != "exit" else { return status }
       guard !line.isEmpty else { continue }
       do { status = try await run(line) } catch let error as APIError where isInteractive {
         Output.error(error.message)
