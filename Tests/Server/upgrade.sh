@@ -24,6 +24,11 @@ END
 check "it serves a route" '
   aether apply --wait -f - <<<"{kind: Route, metadata: {name: hello}, spec: {host: hello.localhost, paths: [{cell: hello, port: 8080}]}}"
   eventually 60 "$visit"'
+as_ada() { curl -fsSk -H "Authorization: Bearer $(<token)" https://127.0.0.1:7443/v1/cells; }
+check "it has a user with a token" '
+  aether user add ada
+  aether user token ada >token
+  as_ada'
 mkdir blog
 cat >blog/compose.yaml <<'END'
 services:
@@ -67,6 +72,7 @@ check "the cell has kept running" '[ -n "$web" ] && [ "$(pid)" = "$web" ] && cur
 check "the automaton and the volume have their data" '
   aether automaton state thermostat | grep 17.5
   aether exec shop/db -- cat /data/orders | grep -x order'
+check "the token is still accepted" as_ada
 check "the project has kept running, and the same file changes nothing" '
   blog first up -d --wait
   [ "$(editions)" = first ]'
