@@ -41,14 +41,22 @@ class WithModule:
 
     def set_up(self, file):
         super().set_up(file)
+        self.add_module_uart()
         path = self.node.folder + "/module"
         self.run(f'emulation CreateUartPtyTerminal "module" "{path}"', f"connector Connect {self.module_uart} module")
         self.module_line = os.open(path, os.O_RDWR | os.O_NOCTTY)
         tty.setraw(self.module_line)
 
+    def add_module_uart(self):
+        """Most boards have it in their description already."""
+
 
 class NRF52840DKWithModule(WithModule, NRF52840DK):
     module_uart = "uarte1"
+
+    def add_module_uart(self):
+        description = "uarte1: UART.BoundedUARTE @ sysbus 0x40028000 { -> nvic@40 }"
+        self.run(f"include @{HERE}/renode/BoundedUARTE.cs", f'machine LoadPlatformDescriptionFromString "{description}"')
 
 
 class NucleoWithModule(WithModule, NucleoH753ZI):
