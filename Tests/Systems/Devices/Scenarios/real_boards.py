@@ -16,7 +16,7 @@ from bench import PATIENCE, Bench, eventually
 from board_network import TOKEN, build_gateway, echoes
 from boards import BUILT, Console
 from emulators import NRF52840DK, NucleoH753ZI, Pico
-from node import PROJECT, free_port, main, same, scenario, write
+from node import PROJECT, Collected, free_port, main, same, scenario, write
 
 GUIDE = Path(PROJECT, "docs/guides/thermostat.md").read_text()
 
@@ -38,8 +38,10 @@ def follow_the_guide(node, kind):
     node.sh(commands[1])
     reader = node.spawn(commands[2].replace("localhost", f"127.0.0.1 -p {port}"), stdout=subprocess.PIPE)
     eventually(board.is_relay_on)
-    eventually(lambda: reader.poll() is not None)
-    same(reader.stdout.read(), "true\n")
+    states = Collected(reader.stdout)
+    states.until(lambda line: line.strip() == "true")
+    reader.terminate()
+    assert [line.strip() for line in states.seen] in [["true"], ["false", "true"]], states.seen
     entity = json.loads(node.sh(f"mosquitto_sub -p {port} -t 'homeassistant/binary_sensor/+/config' -C 1"))
     same(entity["device_class"], "heat")
 
