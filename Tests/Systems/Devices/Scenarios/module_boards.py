@@ -56,7 +56,9 @@ class NRF52840DKWithModule(WithModule, NRF52840DK):
 
     def add_module_uart(self):
         description = "uarte1: UART.BoundedUARTE @ sysbus 0x40028000 { -> nvic@40 }"
-        self.run(f"include @{HERE}/renode/BoundedUARTE.cs", f'machine LoadPlatformDescriptionFromString "{description}"')
+        self.run(
+            f"include @{HERE}/renode/BoundedUARTE.cs", f'machine LoadPlatformDescriptionFromString "{description}"'
+        )
 
 
 class NucleoWithModule(WithModule, NucleoH753ZI):
