@@ -48,6 +48,13 @@ final class Heap {
 
   @inline(never) func release(_ start: UnsafeMutableRawPointer?, isCharged: Bool = true) {
     guard let block = start?.assumingMemoryBound(to: Header.self).predecessor() else { return }
+    unlink(block)
+    if isCharged { budget += block.pointee.size }
+    bytesUsed -= block.pointee.size
+    UnsafeMutableRawPointer(block).deallocate()
+  }
+
+  private func unlink(_ block: UnsafeMutablePointer<Header>) {
     if blocks == block {
       blocks = block.pointee.next
     } else {
@@ -55,20 +62,15 @@ final class Heap {
       while let other = before, other.pointee.next != block { before = other.pointee.next }
       before?.pointee.next = block.pointee.next
     }
-    if isCharged { budget += block.pointee.size }
-    bytesUsed -= block.pointee.size
-    UnsafeMutableRawPointer(block).deallocate()
   }
 
-  /// Allocates a block for translated code, which only ``releaseCode(where:)`` releases.
-  func code(_ count: Int) throws(LoadError) -> UnsafeMutableRawPointer {
-    let start = try bytes(count, of: 1)
+  /// Marks a block as translated code, which only ``releaseCode(where:)`` releases.
+  func keepAsCode(_ start: UnsafeMutableRawPointer) {
     let block = start.assumingMemoryBound(to: Header.self) - 1
-    blocks = block.pointee.next
+    unlink(block)
     block.pointee.next = codeBlocks
     codeBlocks = block
     codeBytes += block.pointee.size
-    return start
   }
 
   func releaseCode(where isUnused: (UnsafeRawBufferPointer) -> Bool) {

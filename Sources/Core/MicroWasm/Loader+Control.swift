@@ -60,11 +60,23 @@ extension Loader {
     let header = CodeHeader(
       function: function, frameBytes: Int32((locals.count + operandsMax + 1) * 8),
       cost: Int32(clamping: (code.count + cleared) * 2))
-    let codeBlock = try heap.code(MemoryLayout<CodeHeader>.stride + (code.count - first) * 2)
-    codeBlock.initializeMemory(as: CodeHeader.self, repeating: header, count: 1)
-    let entry = codeBlock + MemoryLayout<CodeHeader>.stride
-    entry.copyMemory(from: code.address(first), byteCount: (code.count - first) * 2)
-    function.pointee.entry = UnsafeRawPointer(entry)
+    function.pointee.entry = try keepCode(from: first, after: header)
+  }
+
+  /// Moves the translated words into a block of code, and returns the address of the first.
+  private mutating func keepCode(from first: Int, after header: CodeHeader) throws(LoadError) -> UnsafeRawPointer {
+    let headerBytes = MemoryLayout<CodeHeader>.stride
+    let codeBytes = (code.count - first) * 2
+    let copy = try? heap.bytes(headerBytes + codeBytes, of: 1)
+    // Without RAM for a copy of the exact size, the block in which the code was translated is kept.
+    if copy == nil { try code.reserve(code.count + headerBytes / 2, in: heap) }
+    let block = copy ?? UnsafeMutableRawPointer(code.address(0))
+    let entry = block + headerBytes
+    entry.copyMemory(from: code.address(first), byteCount: codeBytes)
+    block.initializeMemory(as: CodeHeader.self, repeating: header, count: 1)
+    heap.keepAsCode(block)
+    if copy == nil { code = Vector() }
+    return UnsafeRawPointer(entry)
   }
 
   // MARK: Blocks

@@ -15,6 +15,8 @@ struct Loader {
   var dataCount: Int?
   /// Whether ``load(imports:)`` validates and translates the functions, instead of only finding them.
   var translatesAll = true
+  /// Whether to reserve four bytes of code for each byte of a function, instead of two and a half.
+  var expectsLongCode = false
   private var importedFunctions = 0
   private var importedGlobals = 0
   private var bodies = 0
@@ -137,7 +139,7 @@ struct Loader {
     if translates {
       // This is enough for most functions, so that their code is not moved while it grows.
       code.count = 0
-      try code.reserve(size + size / 4 + 8, in: heap)
+      try code.reserve(size + (expectsLongCode ? size : size / 4) + 8, in: heap)
       try translate(function)
       guard reader.position == reader.end else { throw .section }
     }

@@ -11,8 +11,8 @@ extension Store {
     functions * MemoryLayout<FunctionRecord>.stride + translationBytes(for: largestFunctionBytes)
   }
 
-  /// Code has a little more than twice the size of its source, and exists twice at the end of a translation.
-  private static func translationBytes(for functionBytes: Int) -> Int { 5 * functionBytes + 2048 }
+  /// A function is translated in a block of up to four times its size, which its code can stay in.
+  private static func translationBytes(for functionBytes: Int) -> Int { 4 * functionBytes + 2048 }
 
   /// Releases the code of all functions that no call is running or will return to. They are translated again when they
   /// are next called. It may be called at any time, even by a host function or by the store's own allocator.
@@ -62,9 +62,18 @@ extension Store {
   }
 
   private func translate(_ function: UnsafeMutablePointer<FunctionRecord>) throws(LoadError) {
+    do throws(LoadError) { try translate(function, expectsLongCode: false) } catch {
+      guard error == .outOfMemory || error == .heapLimit else { throw error }
+      // A block that grows exists twice for a moment, so one that is large from the start may still fit.
+      try translate(function, expectsLongCode: true)
+    }
+  }
+
+  private func translate(_ function: UnsafeMutablePointer<FunctionRecord>, expectsLongCode: Bool) throws(LoadError) {
     guard let instance = function.pointee.instance, let source = instance.pointee.source else { throw .unreadable }
     var loader = try Loader(source, instance: instance, store: self)
     defer { loader.releaseScratch() }
+    loader.expectsLongCode = expectsLongCode
     loader.reader.position = Int(function.pointee.position)
     try loader.body(of: function, translates: true)
     // Translating a byte takes as long as running about 50 bytes of code.

@@ -74,6 +74,27 @@ struct LargeAppTests {
     #expect(bench.command("counter", "add 2").hasPrefix("count "))
   }
 
+  @Test func aLargeFunctionRunsWithoutRAMForASecondCopyOfItsCode() throws {
+    let program = """
+      import wasmtime
+      step = "(local.set 0 (i32.add (local.get 0) (i32.const 3)))"
+      text = f'(module (func (export "sum") (result i32) (local i32) {step * 3000} (local.get 0)))'
+      print(wasmtime.wat2wasm(text).hex())
+      """
+    let module: [UInt8] = try Hex.decode(String(try PythonPeer.run(program, []).prefix { !$0.isWhitespace }))
+    var limits = Limits()
+    limits.stackBytes = 1024
+    // The block for the translation takes two and a half times the size of the function.
+    limits.heapBytes = 3 * module.count + 2048
+    let store = try Store(limits: limits)
+    let instance = try module.withUnsafeBytes { bytes in try store.instantiate(bytes) { _ in nil } }
+    guard case .function(let sum) = instance.export("sum") else { throw LoadError.index }
+    store.call(sum)
+    #expect(store.run(fuel: .max) == .finished)
+    #expect(UInt32(truncatingIfNeeded: store.result(0)) == 9000)
+    #expect(store.codeBytes > 2 * module.count)
+  }
+
   @Test func anAppThatDoesNotFitIsRefusedBeforeTheTransfer() throws {
     let bench = try Bench(limits: limits(totalBytes: 150_000))
     let free = bench.device.files.free
@@ -86,7 +107,7 @@ struct LargeAppTests {
     let needs: DataItem = ["memory": .integer(128 << 10), "functions": .integer(0), "largestFunction": .integer(1000)]
     #expect(
       bench.begin("app", [], ["needs": needs]).reason
-        == "the device has too little free RAM for the app: it needs at least 154504 bytes, and 150000 are free")
+        == "the device has too little free RAM for the app: it needs at least 153504 bytes, and 150000 are free")
     #expect(
       bench.begin("app", [], ["needs": needs, "memory": .integer(1 << 16)]).reason
         == "memory: the module begins with 131072 bytes, more than the quota of 65536 bytes")
