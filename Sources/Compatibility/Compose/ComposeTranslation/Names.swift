@@ -20,6 +20,8 @@ public enum Names {
   public static let routedServicesAnnotation = "compose/routed-services"
   /// While a pod's latest revision is the one that this annotation names, a changed secret or config begins no new one.
   public static let heldRevisionAnnotation = "compose/held-revision"
+  /// `UID/REVISION/SECONDS`: the grace period of the replicas that the update after that revision replaces.
+  public static let replacementGraceAnnotation = "compose/replacement-grace"
 
   /// `_` and `.` become `-`; a name that is too long ends in a hash of all of it.
   public static func resource(_ name: String) -> String {

@@ -166,12 +166,17 @@ def no_service_stops_for_a_successor_that_a_quota_refuses(node):
     node.sh("aether user quota root memory=100Mi")
     compose(node, {"db": SLEEPER})
     node.refuses(UP, "give the service a mem_limit")
+    for options in ["--rm", "--detach"]:
+        node.refuses(f"aether run {options} box true", "--memory is missing")
     compose(node, {"db": SLEEPER | {"mem_limit": "60m"}})
     node.sh(UP)
     inside(node, "shop-db", "echo kept >/note")
 
     compose(node, {"db": SLEEPER | {"mem_limit": "101m"}})
     node.refuses(UP, "would be 101Mi, and the quota is 100Mi (set with: aether user quota root memory=AMOUNT)")
+    same(inside(node, "shop-db", "cat /note"), "kept")
+    compose(node, {"db": SLEEPER | {"mem_limit": "102m"}})
+    node.refuses(UP + " --timeout 0", "would be 102Mi")
     same(inside(node, "shop-db", "cat /note"), "kept")
 
     # The memory of the old container counts as free, since it stops first.
@@ -185,6 +190,31 @@ def no_service_stops_for_a_successor_that_a_quota_refuses(node):
     until(lambda: node.succeeds(f"grep -qF '{warning}' warnings"))
     node.sh("aether user quota root memory=120Mi")
     same(waiting.wait(PATIENCE), 0)
+
+
+@scenario
+def the_timeout_of_up_holds_for_its_own_update_alone(node):
+    def update(version, grace, options="", **rest):
+        # The container takes a second to stop, and then notes its version.
+        on_stop = f"sleep 1; echo {version} >>/directory/finished; exit"
+        command = ["sh", "-c", f"trap '{on_stop}' TERM; touch /ready; sleep 999 & wait"]
+        service = {"image": "box", "command": command, "stop_grace_period": grace, "volumes": ["./files:/directory"]}
+        compose(node, {"db": service | {"mem_limit": "20m"} | rest})
+        result = node.result(f"{UP} {options}")
+        until(lambda: node.succeeds("aether exec shop-db -- test -e /ready"))
+        return result.returncode
+
+    start(node)
+    node.sh("aether user quota root memory=100Mi")
+    same(update("1", "0s"), 0)
+    same(update("2", "1m", "-t 60"), 0)
+    same(update("3", "1m", "-t 0"), 0)
+    assert update("refused", "1m", "-t 0", mem_limit="101m") != 0
+    same(update("4", "1m"), 0)
+    same(update("5", "1m", "-t 0"), 0)
+    node.sh("aether restart pod shop-db")
+    until(lambda: "5" in node.sh("cat shop/files/finished"))
+    same(node.sh("cat shop/files/finished").split(), ["1", "3", "5"])
 
 
 @scenario

@@ -43,11 +43,14 @@ struct PodUpdate: Sendable {
 
   /// Applies the pod together with its secrets and configs.
   ///
-  /// - Parameter keepsHold: Whether the annotation of ``holdRevision()`` stays.
+  /// - Parameters:
+  ///   - keepsHold: Whether the annotation of ``holdRevision()`` stays.
+  ///   - replacementGrace: The seconds that the present containers have to stop, if the daemon replaces them.
   /// - Returns: The results for the secrets and configs, followed by the result for the pod.
-  private func declare(over before: Pod?, isStopped: Bool = false, keepsHold: Bool = false, isDryRun: Bool = false)
-    async throws -> [V1.ApplyResults.Result]
-  {
+  private func declare(
+    over before: Pod?, isStopped: Bool = false, keepsHold: Bool = false, replacementGrace: Int64? = nil,
+    isDryRun: Bool = false
+  ) async throws -> [V1.ApplyResults.Result] {
     if keepsExisting, let before { return [try await scale(before, isStopped: isStopped, isDryRun: isDryRun)] }
     var pod = pod
     var spec = wantedSpec
@@ -59,6 +62,10 @@ struct PodUpdate: Sendable {
       }
     }
     pod.metadata.annotations[Names.heldRevisionAnnotation] = keepsHold ? before?.hold : nil
+    if let replacementGrace, let before, let latest = before.resource.status.history.last {
+      pod.metadata.annotations[Names.replacementGraceAnnotation] =
+        "\(before.resource.metadata.uid)/\(latest.revision)/\(replacementGrace)"
+    }
     spec.stopped = isStopped ? true : nil
     pod.spec = spec.json
     return try await api.apply(values + [pod], isDryRun: isDryRun)
@@ -123,9 +130,10 @@ struct PodUpdate: Sendable {
   /// - Returns: Whether the pod has changed.
   func start(restarts: Bool, rerunsCompleted: Bool = true) async throws -> Bool {
     let before = try await currentPod()
-    if let before, let grace, try await wouldReplace(before) { try await api.stop([before], grace: grace) }
+    var replacementGrace: Int64?
+    if let before, let grace, try await wouldReplace(before) { replacementGrace = grace }
     let keepsHold = isOutdated(before) && before?.hold != nil
-    let results = try await declare(over: before, keepsHold: keepsHold)
+    let results = try await declare(over: before, keepsHold: keepsHold, replacementGrace: replacementGrace)
     var change = PodChange(before, results: results, recreates: isOutdated(before), restarts: restarts)
     if !rerunsCompleted, case .kept(let pod, let processes) = change {
       change = .kept(pod, starting: processes.filter { $0.phase != "Completed" })
@@ -138,7 +146,7 @@ struct PodUpdate: Sendable {
       api.report("pod \(name) updated")
     case .replaced(let pod):
       try await replace(pod)
-      if keepsHold { _ = try await declare(over: before) }
+      if keepsHold { _ = try await declare(over: before, replacementGrace: replacementGrace) }
       api.report("pod \(name) updated")
     case .kept(let pod, let processes):
       try await api.control(restarts ? "restart" : "start", processes, of: pod, grace: grace)

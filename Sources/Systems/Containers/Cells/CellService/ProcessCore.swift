@@ -174,7 +174,8 @@ struct ProcessCore: WorkloadCore {
     var rule = declared.spec?.stop ?? StopRule()
     let hasClients = declared.spec?.probes?.holdClients == true || view.resource.replicated != nil
     if hasClients, readyRun == running.run { rule.drainPeriod = declared.spec?.drainPeriod }
-    if declared.spec?.isStopped == true, let text = view.resource.metadata.annotations[StopRule.graceAnnotation],
+    let mayHaveOtherGrace = declared.spec?.isStopped == true || view.resource.replicated != nil
+    if mayHaveOtherGrace, let text = view.resource.metadata.annotations[StopRule.graceAnnotation],
       let seconds = Int64(text), StopRule.graceSeconds.contains(seconds)
     {
       rule.gracePeriod = .seconds(seconds)

@@ -23,7 +23,8 @@ public struct StopRule: Sendable, Equatable {
 
   /// SIGTERM (signal(7)).
   public static let terminate: Int32 = 15
-  /// The annotation on a stopped process with the seconds that its stop may take, instead of `stop.gracePeriod`.
+  /// The annotation on a process that is stopped or replaced, with the seconds that this may take instead of
+  /// `stop.gracePeriod`.
   static let graceAnnotation = "aether/grace-seconds"
   static let graceSeconds: ClosedRange<Int64> = 0...86_400
 }

@@ -373,7 +373,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     // A drain does not wait for the other replicas to be well.
     let relieved = oldReady.count { $0.isLeaving && replaced.contains($0.number) }
     let leaving = unwanted + surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(relieved, spare))
-    if !leaving.isEmpty { return removal(of: Array(leaving)) }
+    if !leaving.isEmpty { return replacement(of: Array(leaving), view) }
     let count = min(wanted - new.count, wanted + surge - counted.count)
     let next = slots.next(
       beside: new, among: observed?.replicas ?? [], prefix: "\(declared.key.name)/v\(target.number)-"
@@ -472,6 +472,16 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 
   private func removal(of replicas: [Replica]) -> DeploymentCommand? {
     replicas.isEmpty ? nil : command(.remove(replicas))
+  }
+
+  /// Returns the command that removes replicas during a rollout, with the grace period that the update has for them.
+  private func replacement(of replicas: [Replica], _ view: WorkloadView) -> DeploymentCommand {
+    var removal = command(.remove(replicas))
+    guard let grace = ReplacementGrace(view.resource.metadata) else { return removal }
+    for replica in replicas where grace.applies(to: replica, revisions) {
+      removal.graceSeconds[replica.uid] = grace.seconds
+    }
+    return removal
   }
 
   /// Whether a replica is on its way to being ready for the first time, and nothing has gone wrong so far.

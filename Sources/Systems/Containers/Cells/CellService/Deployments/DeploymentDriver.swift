@@ -118,7 +118,10 @@ final class DeploymentDriver: Driver {
     case .stop(let replicas): for replica in replicas { try await stop(replica) }
     case .remove(let replicas):
       let purges = try await store.find(command.key)?.metadata.skipsTrash == true
-      for replica in replicas { try await remove(replica, purges: purges) }
+      for replica in replicas {
+        if let seconds = command.graceSeconds[replica.uid] { try await setGracePeriod(of: replica, seconds: seconds) }
+        try await remove(replica, purges: purges)
+      }
     }
   }
 
@@ -230,6 +233,16 @@ final class DeploymentDriver: Driver {
     guard let change = try await change(replica, { $0.spec.stopped = true }) else { return }
     let processes = try await store.keys(of: V1.Process.kind, inside: replica.key)
     _ = try await store.transaction([change] + processes.map { .delete($0) })
+  }
+
+  /// Stores the grace period with a replica's processes, so that it reaches their node and outlasts the daemon.
+  private func setGracePeriod(of replica: Replica, seconds: Int64) async throws(StoreError) {
+    var writes: [Write] = []
+    for var process in try await store.all(V1.Process.self, inside: replica.key) where !process.isDeleting {
+      process.metadata.annotations[StopRule.graceAnnotation] = String(seconds)
+      writes.append(.update(process.untyped))
+    }
+    if !writes.isEmpty { _ = try await store.transaction(writes) }
   }
 
   /// Deletes a replica's cell. The control loop then deletes its processes.

@@ -205,6 +205,8 @@ struct DeploymentCommand: NodeCommand {
   var images: [String: String] = [:]
   /// The files in the trash that new replicas get.
   var restoredFiles: [V1.RestoredFiles] = []
+  /// The grace periods that replace their own for replicas that are removed, by their uids.
+  var graceSeconds: [String: Int64] = [:]
 
   var name: String {
     switch step {
