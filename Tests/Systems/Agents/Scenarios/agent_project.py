@@ -80,6 +80,26 @@ def search_skips_what_git_ignores(node):
 
 
 @scenario
+def patterns_find_the_same_lines_without_ripgrep(node):
+    lines = ["a\tb", "a t b", "x[1]", "a-b", "a\\b", "Größe", "Grße", "GRÖSSE", "Ärger da", "Märger", "日本語", "ab", "a.b", "^"]
+    patterns = r"""a[\t]b [\[\]] ^a[\w\-.]b$ a[\\]b Gr[öo]ße Gr[^x]ße Grö?ße ^\w+$ (?i)grö a.+?b a\x2db [一-龥]{3} \bÄrger ö\b
+        ^[^\W\d]{5}$ a[\s\S]b (?i)^[^a-g] (?P<name>a)\.b [\^] \Aab\Z ^[^\n]$ \u00df""".split()
+    ada = start(node)
+    ada.create("own", environment={"PATH": "/none"})
+    ada.call("PUT", "/v1/agents/own/file?path=lines", data="\n".join(lines).encode())
+
+    def search(pattern):
+        return ada.ask("own", "call search.code " + json.dumps({"pattern": pattern}))
+
+    for pattern in patterns:
+        found = [int(number) for number in re.findall(r"^lines:(\d+):", search(pattern), re.MULTILINE)]
+        expected = [number for number, line in enumerate(lines, 1) if re.search(pattern, line)]
+        same((pattern, found), (pattern, expected))
+    for pattern, reason in [(r"a\nb", r"has \n"), (r"\p{L}", r"has \p"), ("[a", "not closed"), ("[b-a]", "range")]:
+        assert reason in search(pattern), pattern
+
+
+@scenario
 def an_agent_reads_what_its_commands_write(node):
     ada = start(node)
     ada.create("a")

@@ -90,8 +90,7 @@ struct CodeSearch {
 
   private mutating func searchFiles() throws {
     var expression = regex_t()
-    let posix = POSIXPattern(pattern)
-    guard regcomp(&expression, posix.text, REG_EXTENDED | (posix.ignoresCase ? REG_ICASE : 0)) == 0 else {
+    guard regcomp(&expression, try POSIXPattern(pattern).text, REG_EXTENDED) == 0 else {
       throw Failure("pattern is not a POSIX extended regular expression")
     }
     defer { regfree(&expression) }
