@@ -127,6 +127,8 @@ enum RegistryCommands {
           settings[String(word.dropLast())] = nil
         } else {
           let (name, value) = try assignment(word, arguments)
+          // Other devices give their settings meanings of their own.
+          if device.status.protocol == 2 { try checkRuntimeSetting(name, value, arguments) }
           settings[name] = value
         }
       }
@@ -140,6 +142,20 @@ enum RegistryCommands {
         attempts += 1
       }
     }
+  }
+
+  /// Throws for a setting that Aether's runtime would refuse, or that would show a Wi-Fi password to every reader.
+  private static func checkRuntimeSetting(_ name: String, _ value: String, _ arguments: ParsedArguments)
+    throws(UsageError)
+  {
+    if ["wifi.password", "wifi.pass", "wifi.psk", "wifi.key"].contains(name.lowercased()) {
+      throw UsageError(
+        "\(name) is not a setting, and would not be secret; use `wifi join` in aether device shell",
+        path: arguments.path)
+    }
+    // The daemon has its own reasons to refuse these.
+    guard !["key", "token"].contains(name), !name.hasPrefix("secret."), !name.hasPrefix("sys.") else { return }
+    if let refusal = SettingCheck.refusal(name: name, value: value) { throw UsageError(refusal, path: arguments.path) }
   }
 
   // MARK: Commands

@@ -73,9 +73,8 @@ enum ImageCommand {
   /// Returns the validated settings from `--set`, sorted by name.
   private static func settings(_ arguments: ParsedArguments) throws -> [DataItem.Member] {
     try RunCommands.pairs("set", arguments).sorted(by: <).map { name, value in
-      try checkSpelling(ofSetting: name, arguments)
-      if let problem = Device.problem(with: setting(name, value)) {
-        throw UsageError("--set: \(String(decoding: problem, as: UTF8.self))", path: arguments.path)
+      if let problem = SettingCheck.problem(name: name, value: value) {
+        throw UsageError("--set: \(problem)", path: arguments.path)
       }
       let isSetByEnrolment = name == "server" || name == "token"
       guard arguments.flag("no-enrol") || !isSetByEnrolment else {
@@ -83,21 +82,6 @@ enum ImageCommand {
       }
       return setting(name, value)
     }
-  }
-
-  /// Throws if a name looks like a setting of Wi-Fi, Bluetooth or the LoRa radio, but is none. A board would store it
-  /// without effect, and would show a password under such a name in its list of settings.
-  private static func checkSpelling(ofSetting name: String, _ arguments: ParsedArguments) throws(UsageError) {
-    let accepted: [String]
-    switch name.prefix(while: { $0 != "." }).lowercased() {
-    case "wifi": accepted = ["wifi.ssid", "secret.wifi"]
-    case "bluetooth": accepted = ["bluetooth.baud", "bluetooth.capabilities"]
-    case "radio", "lora": accepted = ["radio"]
-    default: return
-    }
-    guard !accepted.contains(name) else { return }
-    throw UsageError(
-      "--set: \(name) is not a setting; accepted: \(accepted.joined(separator: ", "))", path: arguments.path)
   }
 
   /// Throws if a setting needs a feature that the firmware lacks. A board does not refuse its first settings itself.
