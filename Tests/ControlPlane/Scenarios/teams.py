@@ -59,7 +59,10 @@ def a_team_with_roles_rules_and_quotas(node):
     node.refuses("aether user quota shop memroy=1Gi", "accepted: agents")
     assert "no user or team shpo" in node.result("aether user quota shpo memory=1Gi").stderr
     same(node.result("aether user quota shop").stderr, "")
-    node.sh("aether user quota shop resources=3 requestBytes=1; aether user quota shop requestBytes=default")
+    node.sh("aether user quota shop resources=3 requestBytes=1")
+    request = f"AETHER_TOKEN={tokens['ada']} aether secret create large a=b"
+    node.refuses(request, "set with: aether user quota shop requestBytes=AMOUNT")
+    node.sh("aether user quota shop requestBytes=default")
     account = node.sh("id -un")
     node.refuses(f"aether user team bob {account}", "need the role admin or viewer")
     node.sh(f"aether user team vic {account}")

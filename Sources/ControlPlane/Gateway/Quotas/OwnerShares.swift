@@ -17,6 +17,12 @@ final class OwnerShares: Sendable {
 
   let open = OpenRequests()
   private let loads = Mutex<[ExactString: Load]>([:])
+  private let isOverridden: @Sendable (Quota, _ owner: String) -> Bool
+
+  /// - Parameter isOverridden: Tells whether an administrator has set an owner's quota, which a refusal mentions.
+  init(isOverridden: @escaping @Sendable (Quota, _ owner: String) -> Bool = { _, _ in false }) {
+    self.isOverridden = isOverridden
+  }
 
   private func change<Value: Sendable>(_ owner: ExactString, _ body: (inout Load) -> Value) -> Value {
     loads.withLock { loads in
@@ -39,7 +45,9 @@ final class OwnerShares: Sendable {
       if quota == .requests { load.requests = sum } else { load.bytes = sum }
       return nil
     }
-    if let excess { throw .quotaExceeded(quota, owner: owner.text, amount: excess, limit: limits[quota]) }
+    guard let excess else { return }
+    let isOwn = isOverridden(quota, owner.text)
+    throw .quotaExceeded(quota, owner: owner.text, amount: excess, limit: limits[quota], isOwn: isOwn)
   }
 
   fileprivate func end(_ owner: ExactString, bytes: Int64) {

@@ -20,7 +20,7 @@ final class RequestTracker: Sendable {
     var rules: [JSON]
   }
 
-  private let shares = OwnerShares()
+  private let shares: OwnerShares
   private let access: Access
   private let authenticator: Authenticator
   private let quotas: OwnerQuotas
@@ -31,6 +31,7 @@ final class RequestTracker: Sendable {
     self.authenticator = authenticator
     self.quotas = quotas
     self.membership = membership
+    shares = OwnerShares { quota, owner in quotas.isOverridden(quota, for: owner) }
   }
 
   /// The requests that are being answered, and the connections that requests were upgraded to.

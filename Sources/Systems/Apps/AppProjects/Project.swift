@@ -28,9 +28,11 @@ public struct Project: Sendable {
     self.folder = folder
     let path = try Self.manifestPath(folder)
     let bytes = try Disk.read(path)
+    let isLegacy = path.hasSuffix(".akapp")
+    let text = isLegacy ? bytes : try Self.jsonText(of: bytes, path: path)
     var object: JSONObject
     do throws(AppFormatError) {
-      object = try path.hasSuffix(".akapp") ? LegacyManifest(bytes).json : Self.object(bytes)
+      object = try isLegacy ? LegacyManifest(text).json : Self.object(text)
     } catch {
       throw .format(path: path, error)
     }
@@ -47,12 +49,28 @@ public struct Project: Sendable {
       throw .format(path: path, error)
     }
     if name.isEmpty { throw .project(path: path, reason: "the app needs a name") }
-    if path.hasSuffix(".akapp") { try guessLanguage(path) }
+    if isLegacy { try guessLanguage(path) }
   }
 
   private static func manifestPath(_ folder: String) throws(ProjectError) -> String {
     for name in ["app.json", "manifest.akapp"] where Disk.isThere("\(folder)/\(name)") { return "\(folder)/\(name)" }
     throw .project(path: folder, reason: "no app.json; create a project with `aether app new`")
+  }
+
+  /// Returns the JSON in a file, without the byte order mark and the blank lines that an editor may put before it.
+  ///
+  /// - Throws: For an error of syntax, with its line.
+  private static func jsonText(of file: [UInt8], path: String) throws(ProjectError) -> [UInt8] {
+    let bytes = Array(file.trimmingPrefix([0xef, 0xbb, 0xbf]))
+    if bytes.starts(with: [0xff, 0xfe]) || bytes.starts(with: [0xfe, 0xff]) {
+      throw .project(path: path, reason: "is in UTF-16; save it as UTF-8")
+    }
+    do throws(JSONError) { _ = try JSON.parse(bytes) } catch {
+      let lines = bytes.prefix(error.offset).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+      let column = String(decoding: lines.last ?? [], as: UTF8.self).count + 1
+      throw .project(path: path, reason: "line \(lines.count), column \(column) is not valid JSON: \(error)")
+    }
+    return Array(bytes.drop(while: " \t\r\n".utf8.contains))
   }
 
   private static func object(_ bytes: [UInt8]) throws(AppFormatError) -> JSONObject {

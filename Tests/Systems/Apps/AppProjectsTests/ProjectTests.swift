@@ -94,6 +94,7 @@ import Testing
     (#"{"name": "a", "build": {"speed": 1}}"#, "build.speed"),
     (#"{"name": "a", "build": {"sources": ["-x"]}}"#, "build.sources"),
     (#"{"name": 5}"#, "name"), ("[]", "manifest"),
+    ("\n{\n  \"name\": \"ü\",}", "line 3, column 15 is not valid JSON"),
   ]) func wrongProjectsAreNamed(_ manifest: String, _ wanted: String) throws {
     let folder = try TestFolder()
     try folder.write("app.json", manifest)
@@ -104,6 +105,12 @@ import Testing
     } catch {
       #expect("\(error)".contains(wanted), "\(error)")
     }
+  }
+
+  @Test func textBeforeTheManifestIsSkipped() throws {
+    let folder = try TestFolder()
+    try folder.write("app.json", "\u{feff}\r\n{\"name\": \"m\"}\r\n")
+    #expect(try Project(folder: folder.path).name == "m")
   }
 
   @Test func projectsWithOlderManifestsBuild() throws {

@@ -40,6 +40,21 @@ package enum RunCommand {
       arguments, isAdministrator: client.context.isLocalAdministrator || client.context.isDevelopmentAdministrator)
     try await options.fetchImage(client, isWaitedFor: arguments.flag("detach"))
     try await options.createVolumes(client)
+    do { return try await run(options, arguments, client) } catch let error as APIError {
+      throw error.movingFields(option(for:))
+    }
+  }
+
+  /// Returns the option that sets a limit, since the user has written no manifest. Other fields keep their paths.
+  private static func option(for field: String) -> String {
+    if field.hasSuffix(".limits.memory") { return "--memory" }
+    if field.hasSuffix(".limits.cpu") { return "--cpu" }
+    return field
+  }
+
+  private static func run(_ options: RunOptions, _ arguments: ParsedArguments, _ client: APIClient) async throws
+    -> Int32
+  {
     if arguments.flag("detach") {
       try await declare(options.metadata, options.cell, options.process, client)
       try Output.write(options.name + "\n")
