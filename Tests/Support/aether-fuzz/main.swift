@@ -26,6 +26,19 @@ struct Target: Sendable {
   var run: @Sendable ([UInt8]) -> Void
 }
 
+extension Target {
+  init(text sample: String, run: @escaping @Sendable (String) -> Void) {
+    self.init(sample: Array(sample.utf8)) { run(String(decoding: $0, as: UTF8.self)) }
+  }
+
+  /// Inputs that are not JSON are skipped.
+  init(json sample: String, run: @escaping @Sendable (JSON) -> Void) {
+    self.init(sample: Array(sample.utf8)) { bytes in
+      if let json = try? JSON.parse(bytes) { run(json) }
+    }
+  }
+}
+
 /// Whatever is read can be written, and is then read as the same.
 func roundTrip(
   _ sample: [UInt8], read: @escaping @Sendable ([UInt8]) throws -> DataItem,
@@ -122,7 +135,11 @@ func roundTrip(
 enum Targets {
   private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in .zero }, verifies: { _, _ in true })
 
-  static let all: [String: Target] = [
+  static let all = [basic, composeTargets, agentTargets, peerTargets].reduce(into: [String: Target]()) { all, group in
+    all.merge(group) { _, _ in preconditionFailure("two targets have the same name") }
+  }
+
+  private static let basic: [String: Target] = [
     "json": Target(sample: Array(#"{"a": [1, -2.5e3, "\u00e9\ud83d\ude00\n", true, null], "b": {}}"#.utf8)) { bytes in
       guard let written = try? JSON.parse(bytes).bytes() else { return }
       precondition((try? JSON.parse(written).bytes()) == written)
