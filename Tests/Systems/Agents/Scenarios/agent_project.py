@@ -81,9 +81,11 @@ def search_skips_what_git_ignores(node):
 
 @scenario
 def patterns_find_the_same_lines_without_ripgrep(node):
-    lines = ["a\tb", "a t b", "x[1]", "a-b", "a\\b", "Größe", "Grße", "GRÖSSE", "Ärger da", "Märger", "日本語", "ab", "a.b", "^"]
-    patterns = r"""a[\t]b [\[\]] ^a[\w\-.]b$ a[\\]b Gr[öo]ße Gr[^x]ße Grö?ße ^\w+$ (?i)grö a.+?b a\x2db [一-龥]{3} \bÄrger ö\b
-        ^[^\W\d]{5}$ a[\s\S]b (?i)^[^a-g] (?P<name>a)\.b [\^] \Aab\Z ^[^\n]$ \u00df""".split()
+    lines = ["a\tb", "a t b", "x[1]", "a-b", "a\\b", "ab", "a.b", "^"]
+    lines += ["Größe", "Grße", "GRÖSSE", "Ärger da", "Märger", "日本語"]
+    patterns = [r"a[\t]b", r"[\[\]]", r"^a[\w\-.]b$", r"a[\\]b", r"[\^]", r"^[^\n]$", r"a[\s\S]b", r"^[^\W\d]{5}$"]
+    patterns += ["Gr[öo]ße", "Gr[^x]ße", "Grö?ße", r"^\w+$", "(?i)grö", "[一-龥]{3}", r"\bÄrger", r"ö\b", r"\u00df"]
+    patterns += ["a.+?b", r"a\x2db", "(?i)^[^a-g]", r"(?P<name>a)\.b", r"\Aab\Z"]
     ada = start(node)
     ada.create("own", environment={"PATH": "/none"})
     ada.call("PUT", "/v1/agents/own/file?path=lines", data="\n".join(lines).encode())
