@@ -230,6 +230,15 @@ public actor Controller {
     if (try? await untilListed()) != nil { step(.restartRequested(workload)) }
   }
 
+  /// Waits until the loop has these digests of a secret or config, or until the time is over.
+  public func waitForValues(_ digests: ValueDigests, of key: ResourceKey, atMost time: Duration) async {
+    let deadline = ContinuousClock.now + time
+    while core.values[key] != digests {
+      let seen = stepCount.value
+      guard await stepCount.wait(atMost: deadline - .now, until: { $0 != seen }) else { return }
+    }
+  }
+
   /// Keeps resources from running, also those that arrive later, until ``release(_:)``.
   public func hold(_ holds: [WorkloadID: Hold]) { step(.held(holds)) }
   public func release(_ workloads: [WorkloadID]) { step(.released(workloads)) }

@@ -83,7 +83,7 @@ public struct ControlCore: Sendable {
   var uids: [ResourceKey: WorkloadID] = [:]
   var children: [ResourceKey: Set<WorkloadID>] = [:]
   private var ports = PortClaims()
-  private var values: [ResourceKey: ValueDigests] = [:]
+  private(set) var values: [ResourceKey: ValueDigests] = [:]
   /// Workloads by the resources that they refer to.
   private var referrers: [ResourceKey: Set<WorkloadID>] = [:]
   private var holds: [WorkloadID: Hold] = [:]

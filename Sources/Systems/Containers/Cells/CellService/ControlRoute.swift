@@ -54,9 +54,24 @@ extension CellRoutes {
       if kind == V1.Process.kind, try await gateway.relay(action: "restart", of: resource, context) {
         return .resource(resource)
       }
+      if kind != V1.Process.kind { await waitForPresentValues(of: resource) }
       await gateway.controller.restart(resource.metadata.uid)
     }
     return .resource(resource)
+  }
+
+  /// Waits until the control loop knows the present secrets and configs of a pod or deployment. If a restart overtook
+  /// a change of them, that change would replace the replicas a second time.
+  private func waitForPresentValues(of resource: Resource) async {
+    let supplies = driver.supplies
+    // A value that changes again in the meantime never arrives.
+    let deadline = ContinuousClock.now + .seconds(5)
+    for key in Set(gateway.kinds.references(of: resource).map(\.target)) {
+      guard let kind = ValueReference.Kind.allCases.first(where: { $0.name == key.kind }),
+        let digests = await supplies.changes?.digests(of: key, kind, supplies.values)
+      else { continue }
+      await gateway.controller.waitForValues(digests, of: key, atMost: deadline - .now)
+    }
   }
 
   /// Sets `spec.stopped`. The grace period is stored with it, so that it reaches the node and outlasts the daemon.

@@ -22,21 +22,24 @@ struct ValueChanges: Sendable {
     key = Crypto.Secret(try Files.read(path))
   }
 
+  /// Returns the digests of the present values of a secret or config, or `nil` if it cannot be read.
+  func digests(of resource: ResourceKey, _ kind: ValueReference.Kind, _ supply: ValueSupply) async -> ValueDigests? {
+    guard let values = try? await supply.values(kind, resource.name, owner: resource.owner) else { return nil }
+    var digests: ValueDigests = [:]
+    for (name, value) in values {
+      let place = Array("\(resource)\0\(name)\0".utf8)
+      digests[name] = Hex.encode(hmacSHA256(place + value.exposed(), key: key).prefix(16))
+    }
+    return digests
+  }
+
   /// Reports all that exist, then each change, until the task is cancelled.
   func follow(_ kind: ValueReference.Kind, _ supply: ValueSupply, _ report: (NodeReport) -> Void) async {
     var known: Set<ResourceKey> = []
     func take(_ resource: ResourceKey, exists: Bool) async {
       if exists { known.insert(resource) } else { known.remove(resource) }
       guard exists else { return report(.values(resource, nil)) }
-      guard let values = try? await supply.values(kind, resource.name, owner: resource.owner) else {
-        return report(.values(resource, nil))
-      }
-      var digests: ValueDigests = [:]
-      for (name, value) in values {
-        let place = Array("\(resource)\0\(name)\0".utf8)
-        digests[name] = Hex.encode(hmacSHA256(place + value.exposed(), key: key).prefix(16))
-      }
-      report(.values(resource, digests))
+      report(.values(resource, await digests(of: resource, kind, supply)))
     }
     await store.follow(ChangeFilter(kind: kind.name), logger: Logger("cells")) {
       var all: Set<ResourceKey> = []
