@@ -2,7 +2,7 @@
 
 import json
 
-from node import main, same, scenario, until
+from node import main, same, scenario, until, write
 from projects import Journal, after, declare, import_box, statuses
 
 # A service that says this at its end is slower than its database, and needs it.
@@ -120,6 +120,20 @@ def a_cycle_holds_nothing_up(node):
     shut_down(node)
     node.start()
     until(lambda: sorted(journal.events()) == ["+a", "+a", "+b", "+b", "-a", "-b"])
+
+
+@scenario
+def a_changed_secret_replaces_its_user_once_behind_many_other_changes(node):
+    node.start()
+    import_box(node)
+    # The daemon computes a digest of each of these before that of the password.
+    ballast = {f"a{number}": {"file": "large"} for number in range(24)}
+    service = {"image": "box", "command": "sleep 999", "stop_signal": "SIGKILL", "secrets": [*ballast, "password"]}
+    compose = declare(node, {"db": service}, secrets=ballast | {"password": {"file": "password"}})
+    for revision in [1, 2, 3]:
+        write(node.folder + "/large", str(revision) * 30_000)
+        node.sh(f"echo {revision} >password; {compose} up -d --wait")
+        same(node.get("pod shop-db")["status"]["history"][-1]["revision"], revision)
 
 
 @scenario
