@@ -2,7 +2,7 @@ import Model
 
 /// The grace period that `compose up --timeout` gives the replicas that its update replaces.
 ///
-/// It is an annotation of the pod, so that no replica stops before the update has been prepared.
+/// The period is stored as an annotation of the pod, so that no replica stops before the update has been prepared.
 struct ReplacementGrace {
   /// The value is `UID/REVISION/SECONDS`, with the pod's latest revision before the update.
   private static let annotation = "compose/replacement-grace"
