@@ -127,8 +127,11 @@ enum RegistryCommands {
           settings[String(word.dropLast())] = nil
         } else {
           let (name, value) = try assignment(word, arguments)
-          // Other devices give their settings meanings of their own.
-          if device.status.protocol == 2 { try checkRuntimeSetting(name, value, arguments) }
+          // Devices without Aether's runtime give their settings meanings of their own. A device that has never
+          // connected may be of either sort, and a password would be readable long before that is known.
+          let hasRuntime = device.status.protocol == 2
+          if hasRuntime || device.status.protocol == nil { try refuseWiFiPassword(name, arguments) }
+          if hasRuntime { try checkRuntimeSetting(name, value, arguments) }
           settings[name] = value
         }
       }
@@ -144,15 +147,18 @@ enum RegistryCommands {
     }
   }
 
-  /// Throws for a setting that Aether's runtime would refuse, or that would show a Wi-Fi password to every reader.
+  /// Throws for a setting that would show a Wi-Fi password to every reader.
+  private static func refuseWiFiPassword(_ name: String, _ arguments: ParsedArguments) throws(UsageError) {
+    guard ["wifi.password", "wifi.pass", "wifi.psk", "wifi.key"].contains(name.lowercased()) else { return }
+    throw UsageError(
+      "\(name) is not a setting, and would not be secret; use `wifi join` in aether device shell",
+      path: arguments.path)
+  }
+
+  /// Throws for a setting that Aether's runtime would refuse.
   private static func checkRuntimeSetting(_ name: String, _ value: String, _ arguments: ParsedArguments)
     throws(UsageError)
   {
-    if ["wifi.password", "wifi.pass", "wifi.psk", "wifi.key"].contains(name.lowercased()) {
-      throw UsageError(
-        "\(name) is not a setting, and would not be secret; use `wifi join` in aether device shell",
-        path: arguments.path)
-    }
     // The daemon has its own reasons to refuse these.
     guard !["key", "token"].contains(name), !name.hasPrefix("secret."), !name.hasPrefix("sys.") else { return }
     if let refusal = SettingCheck.refusal(name: name, value: value) { throw UsageError(refusal, path: arguments.path) }

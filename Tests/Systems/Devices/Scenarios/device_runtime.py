@@ -121,6 +121,8 @@ def a_declared_server_that_was_undone_is_not_sent_again(node):
     fleet.linux("pi")
     node.refuses("aether device set pi log.level=loud", "log.level must be trace, debug")
     node.refuses("aether device set pi wifi.password=gr33n", "use `wifi join`")
+    node.apply("Device", "not-yet-connected", None)
+    node.refuses("aether device set not-yet-connected wifi.password=gr33n", "use `wifi join`")
     node.sh(f"aether device set pi server.trial=1s server=udp://127.0.0.1:{free_port()}")
     until(lambda: "it has undone spec.settings.server" in fleet.status("pi").get("message", ""))
 
