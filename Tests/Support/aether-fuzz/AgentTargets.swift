@@ -8,6 +8,14 @@ import JSON
 let agentTargets: [String: Target] = [
   "search-pattern": Target(text: #"(?i)\b(?P<a>é+?)[^\]\d[:alpha:]ä-\u{4e00}]\x41.\1"#, run: translate(searchPattern:)),
   "character-class": Target(sample: [0, 0, 0x41, 0, 0x4E, 0, 0, 0, 0xE4], run: matchCharacterClass),
+  "gitignore": Target(sample: Array("**/a\n!/b/**/[c-d]*\ne\\ \r\nb/\n".utf8)) { bytes in
+    var rules = IgnoreRules()
+    rules.add(file: bytes, in: "/top")
+    _ = rules.ignores("/top/b/a/c", isFolder: false)
+    // The last rule decides, whatever came before it.
+    rules.add(file: Array("!c".utf8), in: "/top")
+    precondition(!rules.ignores("/top/b/a/c", isFolder: true))
+  },
   "tool-schema": Target(json: toolSchemaSample) { schema in
     _ = ToolSchema.plain(schema)
     let names = ArgumentNames(of: [["parameters": schema]])

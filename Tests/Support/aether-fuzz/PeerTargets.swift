@@ -38,6 +38,7 @@ let peerTargets: [String: Target] = [
     precondition(claims["sub"] == "a")
     precondition(JSONObject([("email", "other@b")]).completed(by: claims)["email"] == "other@b")
   },
+  "password-fields": Target(json: passwordSample, run: readPasswordFields),
   "upstream-chain": Target(text: "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n") {
     _ = try? UpstreamChain(pem: $0)
   },
@@ -61,11 +62,25 @@ private let chipSample = """
 
 private let renewalSample = #"{"suggestedWindow":{"start":"2027-01-02T04:00:00Z","end":"2027-01-03T04:00:00.5+01:00"}}"#
 
+private let passwordSample = """
+  {"email":" Ada@example.com","password":"p","code":"123 456","key":"GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ",
+  "lifetimeSeconds":60}
+  """
+
 private let resticSample = """
   rest:https://host/name/
   {"message_type":"error","message":"a"}
   Save returned error, retrying after 1s: no space left
   """
+
+@Sendable private func readPasswordFields(_ json: JSON) {
+  guard var fields = try? FieldReader(json, path: "") else { return }
+  if let email = try? fields.email("email") { precondition(EmailAddress.normalized(email) == email) }
+  if let code = try? fields.optionalCode("code") { precondition(UInt32(code) != nil) }
+  _ = try? fields.password("password")
+  _ = try? fields.totpKey("key")
+  _ = try? fields.lifetime(defaultDays: 1, daysMax: 30)
+}
 
 @Sendable private func readModbusAnswer(_ bytes: [UInt8]) {
   _ = try? ModbusFrame.unwrap(bytes, transaction: 1)

@@ -22,12 +22,15 @@ struct IgnoreRules {
     var result = self
     for name in Self.fileNames {
       guard let bytes = try? Tool.contents(of: Files.resolved("\(folder)/\(name)")) else { continue }
-      let lines = bytes.trimmingPrefix([0xef, 0xbb, 0xbf]).split {
-        $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r")
-      }
-      result.rules += lines.compactMap { Self.rule($0.text, in: folder) }
+      result.add(file: bytes, in: folder)
     }
     return result
+  }
+
+  /// Appends the rules of one ignore file.
+  mutating func add(file bytes: [UInt8], in folder: String) {
+    let lines = bytes.trimmingPrefix([0xef, 0xbb, 0xbf]).split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }
+    rules += lines.compactMap { Self.rule($0.text, in: folder) }
   }
 
   private static func rule(_ line: String, in folder: String) -> Rule? {
