@@ -218,6 +218,30 @@ def the_timeout_of_up_holds_for_its_own_update_alone(node):
 
 
 @scenario
+def the_timeout_of_up_outlasts_the_daemon(node):
+    def declare(version):
+        # The container ends only when the test lets it.
+        wait = "until test -e release; do usleep 50000; done"
+        script = f"cd /directory; trap 'touch stopping; {wait}; touch finished; exit' TERM; touch {version}; sleep 999 & wait"
+        service = {"image": "box", "command": ["sh", "-c", script], "volumes": ["./files:/directory"]}
+        compose(node, {"db": service | {"stop_grace_period": "0s"}})
+
+    start(node)
+    declare("first")
+    node.sh(UP)
+    until(lambda: node.succeeds("test -e shop/files/first"))
+    declare("second")
+    node.spawn("aether compose -f shop/compose.yaml up -d -t 600 >/dev/null 2>&1")
+    until(lambda: node.succeeds("test -e shop/files/stopping"))
+    node.kill()
+    node.start()
+    # With its own grace period, the container would be killed in this time.
+    node.sh("sleep 2; touch shop/files/release")
+    until(lambda: node.succeeds("test -e shop/files/second"))
+    node.sh("test -e shop/files/finished")
+
+
+@scenario
 def the_history_says_when_saved_data_is_gone(node):
     start(node)
     compose(node, {"db": SLEEPER | {"volumes": ["data:/volume"]}})
