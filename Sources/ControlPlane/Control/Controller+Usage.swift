@@ -112,8 +112,8 @@ extension Controller {
           memory: Int64(clamping: use.usage.memoryBytes), cpu: use.cpuMillicores,
           pressure: use.usage.pressure.isEmpty ? nil : Members(object: use.usage.pressure))
       }
-      for member in live[uid]?.members ?? [] { status.object[member.name] = member.value }
       result[index].commonStatus = status
+      if let fields = live[uid] { result[index].addLiveStatus(fields) }
     }
     return result
   }

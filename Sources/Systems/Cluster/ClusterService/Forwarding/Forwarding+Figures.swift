@@ -26,9 +26,7 @@ extension Forwarding: OtherNodes {
     }
     var result = resources
     func add(_ members: JSON, to index: Int) {
-      guard var status = result[index].status.objectValue else { return }
-      for member in members.objectValue?.members ?? [] { status[member.name] = member.value }
-      result[index].status = .object(status)
+      result[index].addLiveStatus(members.objectValue ?? [:])
     }
     for (peer, answer) in answers {
       for (index, members) in zip(places[peer.nodeName ?? ""] ?? [], answer) {

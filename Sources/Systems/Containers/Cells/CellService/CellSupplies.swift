@@ -25,7 +25,7 @@ public struct CellSupplies: Sendable {
   private let awaited = Awaited()
 
   private final class Awaited: Sendable {
-    let names = Mutex<[WorkloadID: (image: String, owner: String)]>([:])
+    let names = Mutex<[WorkloadID: (image: String, owner: String, since: ContinuousClock.Instant)]>([:])
   }
 
   public init(images: (any ImageProvider)? = nil, secrets: (any SecretSource)? = nil) {
@@ -50,7 +50,7 @@ public struct CellSupplies: Sendable {
     guard case .image(let name, let pull) = spec.root else { return }
     guard let images else { throw NodeFailure(.node, code: "NoImages", message: "this daemon has no images") }
     let id = cell.id
-    awaited.names.withLock { $0[id] = (name, owner) }
+    awaited.names.withLock { $0[id] = (name, owner, .now) }
     defer { awaited.names.withLock { _ = $0.removeValue(forKey: id) } }
     let volumes: [String]
     do throws(ImageError) {
@@ -114,8 +114,10 @@ public struct CellSupplies: Sendable {
     guard !waiting.isEmpty else { return [:] }
     var messages: [WorkloadID: String] = [:]
     for workload in workloads {
-      guard let (image, owner) = waiting[workload] else { continue }
-      messages[workload] = images?.progress(of: image, owner: owner) ?? "looking for image \(image)"
+      guard let (image, owner, since) = waiting[workload] else { continue }
+      // An image that the node has is found at once, which is not worth a message.
+      let search = ContinuousClock.now - since > .seconds(1) ? "looking for image \(image)" : nil
+      messages[workload] = images?.progress(of: image, owner: owner) ?? search
     }
     return messages
   }
