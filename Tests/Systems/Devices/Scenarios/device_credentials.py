@@ -248,9 +248,11 @@ def a_computer_enrols_and_rotates_with_mutual_tls(node):
     until(lambda: file.read_text() == "")
     enrolment.kill()
     enrolment.wait()
-    node.start()
-    process = fleet.run("pi")
+    # The daemon starts last, since it replaces the certificate at once if a rotation above is unfinished.
+    process = node.spawn("aether device run --state pi.device >>pi.log 2>&1")
     until(lambda: file.read_text() == before)
+    node.start()
+    until(lambda: node.succeeds("aether device shell pi help"))
     fleet.wait("pi", authentication="certificate")
     node.sh("aether device revoke pi")
     fleet.wait("pi", "Offline", enrolled=False)
