@@ -2,16 +2,21 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import Synchronization
 
 /// Puts the checks of access rules and approvals in front of the handler of a route.
 ///
 /// What a route needs follows from its method and pattern, by the table in ``RouteAccess``.
 final class RouteGuard: Sendable {
+  private typealias Entry = (access: RouteAccess, kind: KindDefinition?)
+
   private let kinds: KindRegistry
   private let authorizer: Authorizer
   private let specAuthorizer: SpecAuthorizer
   private let approvals: ApprovalGate
   private let lister: ResourceLister
+  /// By method and pattern. A daemon builds several routers from the same routes, and finding an entry is slow.
+  private let knownEntries = Mutex<[String: Entry?]>([:])
 
   init(
     kinds: KindRegistry, authorizer: Authorizer, specAuthorizer: SpecAuthorizer, approvals: ApprovalGate,
@@ -31,7 +36,7 @@ final class RouteGuard: Sendable {
   func enforcingRules(_ route: Route) -> Route {
     var route = route
     let name = "\(route.method.name) \(route.pattern)"
-    let entry = RouteAccess.of(route, kinds.kinds)
+    let entry = accessEntry(of: route)
     route.handler = route.handler.wrapped { [self] request, context, next in
       guard let caller = context[CallerKey.self], isLimited(caller) else { return try await next(request, context) }
       guard let entry else {
@@ -48,7 +53,7 @@ final class RouteGuard: Sendable {
 
   /// Returns the route with the approval check, if it runs commands in a workload or controls one.
   private func enforcingApproval(_ route: Route) -> Route {
-    guard case (.resource(let action), let kind?)? = RouteAccess.of(route, kinds.kinds),
+    guard case (.resource(let action), let kind?)? = accessEntry(of: route),
       action == .exec || action == .control || route.traits.contains(.controlsWorkload)
     else { return route }
     var route = route
@@ -60,6 +65,17 @@ final class RouteGuard: Sendable {
       return try await next(request, context)
     }
     return route
+  }
+
+  /// Returns what the route needs, or `nil` if ``RouteAccess`` does not list it.
+  private func accessEntry(of route: Route) -> Entry? {
+    let name = "\(route.method.name) \(route.pattern)"
+    return knownEntries.withLock { entries in
+      if let known = entries[name] { return known }
+      let found = RouteAccess.of(route, kinds.kinds)
+      entries.updateValue(found, forKey: name)
+      return found
+    }
   }
 
   /// Whether access rules restrict what the caller may do with the resources of the owner for whom they act.
