@@ -1,5 +1,6 @@
 """A daemon for one scenario, and the runner of a file's scenarios."""
 
+import errno
 import glob
 import hashlib
 import itertools
@@ -153,8 +154,17 @@ class Node:
         self.daemon = self.spawn(
             f"{prefix} aetherd run --root {self.root} -c aetherd.yaml --listen 127.0.0.1:{self.port} {options} >>log 2>&1"
         )
-        until(lambda: self.daemon.poll() is not None or self.succeeds("aether get cells"))
+        until(lambda: self.daemon.poll() is not None or (self.may_listen() and self.succeeds("aether get cells")))
         same(self.daemon.poll(), None)
+
+    def may_listen(self):
+        """False while the daemon's socket refuses connections. Asking with `aether` costs as much as the start itself."""
+        server = self.environment.get("AETHER_SERVER", "")
+        if not server.startswith("unix://"):
+            return True
+        with socket.socket(socket.AF_UNIX) as probe:
+            probe.settimeout(1)
+            return probe.connect_ex(server.removeprefix("unix://")) not in [errno.ENOENT, errno.ECONNREFUSED]
 
     def kill(self):
         self.daemon.kill()
