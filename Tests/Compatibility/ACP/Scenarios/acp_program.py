@@ -115,6 +115,7 @@ class Program:
     async def run(self, arguments):
         arguments = json.loads(arguments)
         kills = arguments.pop("kills", False)
+        waits_after_cancel = arguments.pop("waits_after_cancel", False)
         made = await self.client.create_terminal(session_id=self.session, **arguments)
         terminal = {"session_id": self.session, "terminal_id": made.terminal_id}
         await self.update(
@@ -131,6 +132,8 @@ class Program:
                     break
                 await asyncio.sleep(0.05)
             await self.client.kill_terminal(**terminal)
+        if waits_after_cancel:
+            await self.cancelled.wait()
         end = await self.client.wait_for_terminal_exit(**terminal)
         output = await self.client.terminal_output(**terminal)
         await self.client.release_terminal(**terminal)

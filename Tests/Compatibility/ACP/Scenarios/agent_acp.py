@@ -256,8 +256,12 @@ def their_agent(ada):
 
     process = ada.ask("theirs", "remember this\npid")
     assert "out of ideas" in ada.turn("theirs", "fail")[-1]["error"]
-    # The program says end_turn to the first, and waits for its terminal in the second.
-    for text, begun in [("wait", "text_delta"), ('run {"command": "sleep 999"}', "tool_start")]:
+    # The program says end_turn to the first, and waits for its terminal in the others.
+    for text, begun in [
+        ("wait", "text_delta"),
+        ('run {"command": "sleep 999"}', "tool_start"),
+        ('run {"command": "sleep 999", "waits_after_cancel": true}', "tool_start"),
+    ]:
         with ada.chat("theirs") as socket:
             prompt(socket, text, request_id="r")
             events(socket, [begun])

@@ -97,6 +97,8 @@ final class ACPTurn {
     // A terminal that is released takes its output with it.
     try add(updates.entries(services.unseenOutput))
     if let answer = services.serve(method, parameters, id: id, in: workspace) { connection.send(answer) }
+    // The program may begin to wait for a command before it has heard that the turn is cancelled.
+    if isCancelled { services.killAwaited() }
   }
 
   private func add(_ entries: [JSON]) throws {
