@@ -130,7 +130,7 @@ test: ## Run the checks, the unit tests and the scenarios with one daemon; MODUL
 	@scripts/setup $(call if_root,test)
 	@$(AETHER_PYTHON) -B scripts/test --build $(MODULES)
 
-test-all: ## Also run the scenarios with machines, browsers, clusters, boards and a server; TIER=2: only those
+test-all: ## Also run the scenarios with machines, browsers, clusters and boards; TIER=2: only those
 	@scripts/setup $(call if_root,test-all)
 	@$(AETHER_PYTHON) -B scripts/test --build --tier $(or $(TIER),all)
 

@@ -26,8 +26,8 @@ SCRATCH = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_
 # This avoids the link .build/debug, which each build removes and creates again, also while scenarios run.
 BUILD = SCRATCH / f"{platform.machine()}-unknown-linux-gnu/debug"
 SECOND_TIER: list[str] = PLAN["order"]["second-tier"]
-# A test that takes this much CPU time is a heavy job.
-HEAVY_CPU_SECONDS = 30
+# A test with this much CPU time in Tests/times.tsv, which is from a slow Xeon, is a heavy job.
+HEAVY_CPU_SECONDS = 85
 FORMER_NAMES = {
     "Agent": "Agents",
     "Device": "Devices",
