@@ -144,7 +144,7 @@ soak: ## Run the random tests with new seeds and more operations, then an hour o
 	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
 	AETHER_OPERATIONS=1000 scripts/scenario database.py
 	AETHER_OPERATIONS=1000 scripts/scenario pin_safety.py
-	AETHER_OPERATIONS=1000 scripts/scenario compose_database.py
+	AETHER_OPERATIONS=1000 $(AETHER_PYTHON) -B scripts/test compose_database.py
 	$(MAKE) --no-print-directory build
 	AETHER_PROGRAMS=$(BIN) scripts/scenario soak.py
 
