@@ -15,7 +15,8 @@ final class RouteGuard: Sendable {
   private let specAuthorizer: SpecAuthorizer
   private let approvals: ApprovalGate
   private let lister: ResourceLister
-  /// By method and pattern. A daemon builds several routers from the same routes, and finding an entry is slow.
+  /// The entries of ``RouteAccess`` that were looked up so far, by method and pattern; `nil` for an unlisted route.
+  /// They are kept because a daemon builds several routers from the same routes, and a lookup is slow.
   private let knownEntries = Mutex<[String: Entry?]>([:])
 
   init(
