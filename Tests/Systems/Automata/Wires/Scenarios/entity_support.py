@@ -19,7 +19,8 @@ class Subscriber:
         self.client.loop_start()
 
     def take(self, _client, _data, message):
-        self.messages.setdefault(message.topic, []).append(message.payload.decode())
+        # This runs on the client's thread. One assignment keeps the scenario from seeing a topic without a message.
+        self.messages[message.topic] = [*self.messages.get(message.topic, []), message.payload.decode()]
 
     def last(self, topic):
         return self.messages.get(topic, [""])[-1]

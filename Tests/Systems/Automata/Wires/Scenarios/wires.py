@@ -844,7 +844,7 @@ def http_with_digest_authentication(node):
     apply(node, poll, local("set", "a/heater", {"http": {"url": web.url + "/SHA-256/set", "secret": "relay"}}))
     has(node, count=7)
     put(node, on=True)
-    until(lambda: web.calls["SHA-256"][-1][1] == "true")
+    until(lambda: [body for _, body in web.calls.get("SHA-256", [])[-1:]] == ["true"])
     failures = status(node, "poll")["failures"]
     seen = len(web.calls["MD5"])
     until(lambda: len(web.calls["MD5"]) > seen + 6)
@@ -931,7 +931,7 @@ def changes_that_the_trace_does_not_show(node):
     automaton(node)
     apply(node, local("out", "a/power", {"http": {"url": web.url, "method": "PUT"}}), wire("in", {"webhook": {}}, "a/on"))
     put(node, temp=3)
-    until(lambda: float(web.calls[-1][2]) == 3)
+    until(lambda: web.calls and float(web.calls[-1][2]) == 3)
     api(node, "/v1/automata/a/control", {"action": "reset"})
     until(lambda: float(web.calls[-1][2]) == 0)
     source = node.get("automaton a")["spec"]["source"]
