@@ -120,11 +120,26 @@ class Benchmark:
 
         return wait("the rollout " + name, status)
 
-    def honest_devices(self):
+    def byzantine_names(self) -> set[str]:
         """Those of the first simulation end with the Byzantine ones."""
         last = self.count - min(SERIAL_MAX, self.count // 4)
-        byzantine = {f"sim-{number}" for number in range(last - self.byzantine, last)}
+        return {f"sim-{number}" for number in range(last - self.byzantine, last)}
+
+    def honest_devices(self):
+        byzantine = self.byzantine_names()
         return [status for name, status in self.fleet.devices().items() if name not in byzantine]
+
+    def count_left_out(self, rollout: str) -> int:
+        """Counts the honest devices that a rollout has not updated, and prints the reason for each."""
+        ignored = self.byzantine_names()
+        count = 0
+        for offset in range(0, self.count, 10_000):
+            page = self.fleet.call("GET", f"/v1/rollouts/{rollout}/devices?limit=10000&offset={offset}")
+            for member in page["items"]:
+                if member["state"] != "Updated" and member["name"] not in ignored:
+                    print(f"  {member['name']} is {member['state']}: {member['message']}", flush=True)
+                    count += 1
+        return count
 
     def bad_release(self):
         """It passes its trial on the device, so only the server can bring the devices back."""
@@ -156,6 +171,7 @@ class Benchmark:
         assert status["phase"] == "Completed", status
         updated = sum(each["firmware"]["version"].startswith("3.0.0") for each in self.honest_devices())
         report(f"  honest devices that run it, of {self.honest}", "devices", updated)
+        report("  honest devices that the rollout lists as not updated", "devices", self.count_left_out("good"))
         report("  memory of the daemon, per device", "KiB", (resident_bytes(self.node.daemon) - self.empty) / 1024 / self.count)
 
 
