@@ -149,12 +149,19 @@ class Fleet:
         report(f"loss of two nodes with {count} resources, until their pods run elsewhere", "s", time.monotonic() - begin)
         report("  automata and agents that wait for them", "", self.on("n3", "n4"))
 
+        waiting = [name for name, (node, _) in self.watch.of("Automaton").items() if node in ["n3", "n4"]]
+
+        def until_it_answers(name: str) -> None:
+            wait(f"{name} answers", lambda: self.testbed.send("GET", f"/v1/automata/{name}/state")[0] == 200)
+
         def come_back():
             for member in lost:
                 member.start()
             self.settle()
+            # A node that has restarted reports the phases that it had stored, also of automata that it has yet to resume.
+            in_parallel(until_it_answers, waiting)
 
-        timed("  they start again, until everything runs", come_back)
+        timed("  they start again, until everything runs and has answered", come_back)
         self.verify()
 
     def partition(self):
