@@ -23,7 +23,12 @@ struct InstalledApps: Sendable {
   private func find(_ app: Resource) async throws(APIError) -> (tenant: NodeApps.Tenant, name: String) {
     try app.requireOnNode()
     guard let found = await apps.find(app.metadata.uid) else {
-      throw APIError(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
+      let name = app.metadata.name
+      // This phase was stored before the daemon restarted, and the controller has not reached this app yet.
+      if app.phase == "Running" {
+        throw APIError(.unavailable, "app \(name) is waiting to start, as after a restart of the daemon; try again")
+      }
+      throw APIError(.failedPrecondition, "app \(name) is not installed yet")
     }
     return found
   }

@@ -281,6 +281,10 @@ struct AutomatonRoutes: Sendable {
 extension APIError {
   init(host error: HostError, _ automaton: Resource) {
     switch error {
+    case .noSuchAutomaton where ["Running", "Paused", "BackOff"].contains(automaton.phase):
+      // The phase was stored before the daemon restarted, and the controller has not reached this automaton yet.
+      let name = automaton.metadata.name
+      self.init(.unavailable, "automaton \(name) is waiting to be resumed, as after a restart of the daemon; try again")
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")
     case .unknown, .value: self.init(.invalid, error.description)
