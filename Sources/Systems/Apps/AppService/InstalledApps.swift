@@ -4,6 +4,7 @@ import AppManager
 import Apps
 import AppsSchema
 import Bytes
+import CommonSchema
 import Control
 import JSON
 import Model
@@ -24,9 +25,9 @@ struct InstalledApps: Sendable {
     try app.requireOnNode()
     guard let found = await apps.find(app.metadata.uid) else {
       let name = app.metadata.name
-      // This phase was stored before the daemon restarted, and the controller has not reached this app yet.
-      if app.phase == "Running" {
-        throw APIError(.unavailable, "app \(name) is waiting to start, as after a restart of the daemon; try again")
+      // After a restart of the daemon, an app keeps its stored phase until the controller reaches it.
+      if app.phase == "Running" || app.commonStatus.reason == "Installing" {
+        throw APIError(.unavailable, "app \(name) is being installed or started again; try again")
       }
       throw APIError(.failedPrecondition, "app \(name) is not installed yet")
     }

@@ -1,6 +1,7 @@
 import Automata
 import AutomataHost
 import AutomataSchema
+import CommonSchema
 import Control
 import Gateway
 import HTTP
@@ -280,11 +281,12 @@ struct AutomatonRoutes: Sendable {
 
 extension APIError {
   init(host error: HostError, _ automaton: Resource) {
+    // After a restart of the daemon, an automaton keeps its stored phase until the controller reaches it.
+    let wasRunning = ["Running", "Paused", "BackOff"].contains(automaton.phase)
+    let isStarting = automaton.commonStatus.reason == "Starting"
     switch error {
-    case .noSuchAutomaton where ["Running", "Paused", "BackOff"].contains(automaton.phase):
-      // The phase was stored before the daemon restarted, and the controller has not reached this automaton yet.
-      let name = automaton.metadata.name
-      self.init(.unavailable, "automaton \(name) is waiting to be resumed, as after a restart of the daemon; try again")
+    case .noSuchAutomaton where wasRunning || isStarting:
+      self.init(.unavailable, "automaton \(automaton.metadata.name) is being started or resumed; try again")
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")
     case .unknown, .value: self.init(.invalid, error.description)
