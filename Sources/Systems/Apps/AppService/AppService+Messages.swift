@@ -36,7 +36,7 @@ extension AppService: AppMessages {
   private func bus(of app: Resource) throws(APIError) -> ConfinedApps {
     try app.requireOnNode()
     guard let runtime = installed.runtimes[app.metadata.owner] else {
-      throw APIError(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
+      throw APIError(notInstalled: app)
     }
     return runtime
   }

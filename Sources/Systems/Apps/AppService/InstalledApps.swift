@@ -23,14 +23,7 @@ struct InstalledApps: Sendable {
 
   private func find(_ app: Resource) async throws(APIError) -> (tenant: NodeApps.Tenant, name: String) {
     try app.requireOnNode()
-    guard let found = await apps.find(app.metadata.uid) else {
-      let name = app.metadata.name
-      // After a restart of the daemon, an app keeps its stored phase until the controller reaches it.
-      if app.phase == "Running" || app.commonStatus.reason == "Installing" {
-        throw APIError(.unavailable, "app \(name) is being installed or started again; try again")
-      }
-      throw APIError(.failedPrecondition, "app \(name) is not installed yet")
-    }
+    guard let found = await apps.find(app.metadata.uid) else { throw APIError(notInstalled: app) }
     return found
   }
 
@@ -275,5 +268,17 @@ extension APIError {
       case .damaged, .storage, .inUse, .closed: .unavailable
       }
     self.init(code, error.description)
+  }
+}
+
+extension APIError {
+  /// The answer to a request for an app that the node does not have.
+  init(notInstalled app: Resource) {
+    // After a restart of the daemon, an app keeps its stored phase until the controller reaches it.
+    if app.phase == "Running" || app.commonStatus.reason == "Installing" {
+      self.init(.unavailable, "app \(app.metadata.name) is being installed or started again; try again")
+    } else {
+      self.init(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
+    }
   }
 }
