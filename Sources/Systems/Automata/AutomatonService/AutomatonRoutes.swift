@@ -281,11 +281,12 @@ struct AutomatonRoutes: Sendable {
 
 extension APIError {
   init(host error: HostError, _ automaton: Resource) {
-    // After a restart of the daemon, an automaton keeps its stored phase until the controller reaches it.
-    let wasRunning = ["Running", "Paused", "BackOff"].contains(automaton.phase)
+    // After a restart of the daemon, an automaton keeps its stored status until the controller reaches it.
+    // Only the status of a loaded automaton has a start time, whether it runs, is stopped or has failed.
+    let wasLoaded = V1.Automaton.Status(automaton.status).startedAt != nil
     let isStarting = automaton.commonStatus.reason == "Starting"
     switch error {
-    case .noSuchAutomaton where wasRunning || isStarting:
+    case .noSuchAutomaton where wasLoaded || isStarting:
       self.init(.unavailable, "automaton \(automaton.metadata.name) is being started or resumed; try again")
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")

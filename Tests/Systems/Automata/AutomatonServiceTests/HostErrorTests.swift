@@ -6,24 +6,24 @@ import Testing
 @testable import AutomatonService
 
 @Suite struct HostErrorTests {
-  private func errorForMissingAutomaton(inPhase phase: String, reason: String = "Other") -> APIError {
+  private func errorForMissingAutomaton(status: JSON) -> APIError {
     let metadata = Metadata(name: "lamp", owner: "ada")
-    let status: JSON = ["phase": .string(phase), "reason": .string(reason)]
     let automaton = Resource(kind: "Automaton", metadata: metadata, status: status)
     return APIError(host: .noSuchAutomaton(metadata.uid), automaton)
   }
 
-  @Test(arguments: ["Running", "Paused", "BackOff"])
+  @Test(arguments: ["Running", "Paused", "BackOff", "Stopped", "Failed"])
   func aRequestBeforeTheAutomatonIsResumedCanBeRepeated(phase: String) {
-    #expect(errorForMissingAutomaton(inPhase: phase).code == .unavailable)
+    let status: JSON = ["phase": .string(phase), "startedAt": "2027-01-01T08:00:00.000Z"]
+    #expect(errorForMissingAutomaton(status: status).code == .unavailable)
   }
 
   @Test func aRequestWhileTheAutomatonIsStartingCanBeRepeated() {
-    #expect(errorForMissingAutomaton(inPhase: "Pending", reason: "Starting").code == .unavailable)
+    #expect(errorForMissingAutomaton(status: ["phase": "Pending", "reason": "Starting"]).code == .unavailable)
   }
 
   @Test(arguments: ["Pending", "Failed"])
   func anAutomatonThatHasNotStartedRefusesRequests(phase: String) {
-    #expect(errorForMissingAutomaton(inPhase: phase).code == .failedPrecondition)
+    #expect(errorForMissingAutomaton(status: ["phase": .string(phase)]).code == .failedPrecondition)
   }
 }
