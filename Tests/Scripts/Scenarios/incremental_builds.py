@@ -2,6 +2,7 @@
 
 import importlib.metadata
 import shutil
+import subprocess
 from pathlib import Path
 
 from node import PROJECT, main, same, scenario
@@ -99,6 +100,17 @@ def a_second_clone_compiles_only_what_differs(node):
     first.write("Sources/CLimits/shim.h", "#define LIMIT 30\n")
     first.build("AETHER_CACHE=off")
     same(first.output(), printed(7, 30, "first"))
+
+
+@scenario
+def firmware_is_linked_only_after_its_bootloader_is_compiled(_):
+    # No other test uses the folder that these features are built in.
+    command = ["env", "FEATURES=apps", f"{PROJECT}/scripts/building/build-board"]
+    subprocess.run(command, check=True)
+    record = Path(PROJECT, ".build/board/work/cortex-m4/bootloader.o.state")
+    record.unlink(missing_ok=True)
+    # Now the application is current, and only the bootloader must be compiled.
+    subprocess.run(command, check=True)
 
 
 @scenario
