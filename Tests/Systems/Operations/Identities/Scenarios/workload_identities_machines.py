@@ -107,7 +107,7 @@ def an_agent_in_a_machine_has_an_identity(node):
 def get_cells(node, port, name):
     """Asks a machine's daemon for its cells with the SVID that was saved under a name, or without one.
 
-    Returns the server's SPIFFE ID, the status and the body, or None if there is no answer.
+    Returns the names in the server's certificate, the status and the body, or None if there is no answer.
     """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
@@ -119,9 +119,9 @@ def get_cells(node, port, name):
     ) as connection:
         try:
             connection.request("GET", "/v1/cells")
-            ((_, server),) = connection.sock.getpeercert()["subjectAltName"]
+            names = sorted(connection.sock.getpeercert()["subjectAltName"])
             response = connection.getresponse()
-            return server, response.status, json.load(response)
+            return names, response.status, json.load(response)
         except OSError:
             return None
 
@@ -142,8 +142,9 @@ def the_daemon_in_a_machine_is_reached_with_mutual_tls(node):
         json.dumps({"kind": "Cell", "metadata": {"name": "inner"}, "spec": {}}),
     )
 
-    server, status, body = until(lambda: get_cells(node, port, "ci"))
-    same((server, status), (f"{WORKLOADS}/root/machine/dev", 200))
+    names, status, body = until(lambda: get_cells(node, port, "ci"))
+    same(names, [("DNS", "dev.machine.root.aether.local.spiffe.internal"), ("URI", f"{WORKLOADS}/root/machine/dev")])
+    same(status, 200)
     same([cell["metadata"]["name"] for cell in body["items"]], ["inner"])
     same(get_cells(node, port, "other")[1], 403)
     same(get_cells(node, port, None), None)
