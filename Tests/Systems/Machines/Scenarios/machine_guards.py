@@ -97,12 +97,11 @@ def guests_that_misbehave(node):
     inside(node, "bad", "killall ping nc")
     until(lambda: node.sh(f"find {node.root}/node -name '*.log.1'"))
     others_go_on()
-    same(
-        node.sh(
-            f"find {node.root}/machines/machines -size +260M; find {node.root}/node -size +1025k -o -name '*.log.2'"
-        ),
-        "",
-    )
+    # The read-only system image is no part of a machine's disk, and its size depends on how aetherd was built.
+    for image in node.sh(f"find {node.root}/machines/machines -name root.img").split():
+        node.sh(f"cmp {image} {node.root}/machines/base/*-root.img")
+    same(node.sh(f"find {node.root}/machines/machines ! -name root.img -size +260M"), "")
+    same(node.sh(f"find {node.root}/node -size +1025k -o -name '*.log.2'"), "")
     node.sh("aether delete machine bad; aether machine run --name bad --from base")
     on_console(node, "bad", f"/dev/noisy {seed} channels && echo written", "written")
     others_go_on()
