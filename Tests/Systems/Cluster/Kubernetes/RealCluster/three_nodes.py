@@ -92,6 +92,8 @@ def work_leaves_a_lost_node(node):
 
         workers["n1"].cut_power()
         has_its_state(node, "scout-n2")
+        # This step is up to Kubernetes. It has its own wait, so that a timeout shows which side has failed.
+        until(lambda: "NoExecute" in node.sh("kubectl get node n1 -o jsonpath={.spec.taints}"))
         for name in ["web-n1", "scout-n1"]:
             until(lambda name=name: node_of(cluster, name) in ["n2", "n3"])
         serves(node, "web-n1")
