@@ -432,7 +432,7 @@ final class HostedAutomaton {
       counters: counters, lastError: history.lastError, failedAt: history.failedAt,
       beganAt: history.beganAt, linkProblems: linkProblems, startedAt: ticker.origin, time: run.time,
       isResting: engine.execution == .running && deadline == nil, isSlowed: lateness.isSlowed,
-      safeReason: engine.safeReason.map { "\($0.name)" }, silentInputs: silentInputs)
+      safeReason: engine.safeReason.map { "\($0.name)" }, silentInputs: silentInputs, isStartedOver: spec.isStartedOver)
   }
 
   /// Returns the status of one variable, or `nil` if there is none with that name.

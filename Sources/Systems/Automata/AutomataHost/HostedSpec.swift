@@ -30,6 +30,8 @@ public struct HostedSpec: Sendable {
   public var lockstepSince: Int64?
   /// For each port whose value comes from sensors, the inputs of those sensors.
   public var sensorsByPort: [Name: Set<Name>] = [:]
+  /// It has run before, but there is no snapshot to continue from. The status repeats this.
+  public var isStartedOver = false
 
   public struct Input: Sendable, Equatable {
     public var variable: Int
@@ -150,6 +152,8 @@ public struct AutomatonStatus: Sendable, Equatable {
   /// Why outputs show their safe values; `nil` if they do not.
   public var safeReason: String?
   public var silentInputs: [String] = []
+  /// See ``HostedSpec/isStartedOver``.
+  public var isStartedOver = false
 
   public var outputs: [Variable] { variables.filter { $0.direction == .output } }
 }

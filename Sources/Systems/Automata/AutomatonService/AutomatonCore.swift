@@ -10,10 +10,15 @@ import Model
 /// error stopped it, and it waits for its restart), `Failed` (a script error stopped it for good, or the node cannot
 /// run it), `Terminating`.
 struct AutomatonCore: WorkloadCore {
+  /// The type of the condition that reports a start from the initial state where a snapshot was expected.
+  private static let resumedCondition = "Resumed"
+
   private var declared: Declared<AutomatonSpec>
   private let createdAt: Timestamp
   private var isRunning = false
   private var hasState: Bool
+  /// The start time in the stored status, until the node has loaded the automaton.
+  private var earlierStart: Timestamp?
   private var history: AutomatonHistory
   /// The latest script error with its source position, cached because the lookup parses the source.
   private var placed: (failure: ScriptFailure, text: String)?
@@ -22,11 +27,13 @@ struct AutomatonCore: WorkloadCore {
     declared = Declared(resource)
     createdAt = resource.metadata.createdAt
     hasState = resource.status[DataLocation.statusField] != nil && DataLocation.isHere(resource)
+    earlierStart = V1.Automaton.Status(resource.status).startedAt
     history = AutomatonHistory(status: resource.status)
   }
 
   mutating func update(_ resource: Resource) {
     declared.update(resource)
+    declared.conditions.remove(type: Self.resumedCondition)
     placed = nil
   }
 
@@ -40,6 +47,7 @@ struct AutomatonCore: WorkloadCore {
     let automaton = view.observation as? AutomatonObservation
     isRunning = automaton?.execution == .running
     hasState = hasState || automaton?.hasSnapshot == true
+    if let automaton { noteStartOver(automaton, at: view.now) }
     if let automaton, let spec = declared.spec { history.absorb(automaton, spec) }
     var plan = Plan()
     var progress = decide(automaton, view, &plan)
@@ -65,6 +73,7 @@ struct AutomatonCore: WorkloadCore {
     else {
       var spec = spec
       spec.hasState = hasState
+      spec.hasRunBefore = earlierStart != nil
       if spec.isInLockstep { spec.createdAt = createdAt }
       plan.command = AutomatonCommand.applyAutomaton(declared.workload, declared.key, spec)
       plan.isTransient = true
@@ -131,12 +140,26 @@ struct AutomatonCore: WorkloadCore {
   ) -> JSONObject {
     noteConnections(automaton, at: view.now)
     var status = V1.Automaton.Status(startedAt: automaton?.startedAt)
+    // Nothing else would tell the next daemon that the automaton has run.
+    if automaton == nil, !hasState, progress.reason == "Starting" { status.startedAt = earlierStart }
     for member in automaton?.live.members ?? [] { status.object[member.name] = member.value }
     if history.restarts > 0 { status.restarts = history.restarts }
     if progress.phase == "BackOff" { status.nextRestartAt = history.nextRestartAt }
     if hasState { status[.dataOn] = DataLocation(placing: view.resource.metadata).json }
     status.history = history.saved
     return declared.status(progress, isReady: progress.phase == "Running", view, members: status.object)
+  }
+
+  /// Reports it if the node has loaded an automaton that has run before without finding a snapshot.
+  ///
+  /// The status records a first snapshot a moment after it is written. A file that is lost in between cannot be told from
+  /// a crash before the first snapshot, after which the automaton must not wait for recovery.
+  private mutating func noteStartOver(_ automaton: AutomatonObservation, at now: Timestamp) {
+    defer { earlierStart = nil }
+    guard earlierStart != nil, automaton.isStartedOver else { return }
+    declared.conditions.set(
+      Self.resumedCondition, false, reason: "StartedOver",
+      message: "the node had no snapshot of it, so it started again from its initial state", at: now)
   }
 
   /// Updates the condition about its connections; automata without connections have none.

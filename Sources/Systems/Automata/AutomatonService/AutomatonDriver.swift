@@ -2,6 +2,7 @@ import AutomataHost
 import AutomataSchema
 import Control
 import JSON
+import Logging
 import Model
 import Wiring
 
@@ -9,6 +10,7 @@ import Wiring
 public struct AutomatonDriver: Driver {
   private let host: AutomatonHost
   private let placements: (any Placements)?
+  private let logger = Logger("automata")
   var unloaded = UnloadedAutomata()
 
   public init(_ host: AutomatonHost, placements: (any Placements)? = nil) {
@@ -29,15 +31,22 @@ public struct AutomatonDriver: Driver {
     switch command {
     case .applyAutomaton(let id, let key, let spec):
       // The status may not have recorded a recent first snapshot, so a damaged file is evidence of state too.
-      if spec.hasState || host.hasSnapshot(of: id), await !host.hasState(of: id) {
+      let hasSnapshot = host.hasSnapshot(of: id)
+      if spec.hasState || hasSnapshot, await !host.hasState(of: id) {
         return .failure(missingData(of: id, "is missing or unreadable; put it back"))
       }
-      let hosted: HostedSpec
+      var hosted: HostedSpec
       do throws(APIError) { hosted = try spec.hosted(id, key, compile: host.compiled) } catch {
         return .failure(NodeFailure(.node, code: "InvalidSpec", message: error.message))
       }
+      if spec.hasRunBefore, !hasSnapshot { hosted.isStartedOver = await !host.hasState(of: id) }
       do throws(HostError) {
         let status = try await host.apply(hosted)
+        if hosted.isStartedOver {
+          logger.warning(
+            "automaton has no snapshot, and starts over from its initial state",
+            ["owner": .string(key.owner), "automaton": .string(key.name)])
+        }
         unloaded.remove(id)
         await placements?.connect(key, spec.connections(to: hosted.automaton.model))
         return .success(AutomatonObservation(status, on: host))

@@ -35,6 +35,8 @@ public struct AutomatonObservation: DataObservation, Equatable {
   /// Whether ticks are skipped because the automata of its owner exceed their share of CPU time.
   public var isSlowed: Bool
   var hasSnapshot = false
+  /// It has run before, but began in its initial state because there was no snapshot.
+  var isStartedOver = false
   /// Why its latest snapshot could not be written.
   var snapshotFailure: String?
 
@@ -100,6 +102,7 @@ extension AutomatonObservation {
       lastError: status.lastError, beganAt: Timestamp(milliseconds: status.beganAt),
       failedAt: status.failedAt.map { Timestamp(milliseconds: $0) }, linkProblems: status.linkProblems,
       isSlowed: status.isSlowed)
+    isStartedOver = status.isStartedOver
   }
 }
 

@@ -48,6 +48,8 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   var createdAt: Timestamp?
   /// It has written a snapshot on this node, and must not start without it.
   var hasState = false
+  /// An earlier daemon or another node has run it, so a start without a snapshot must be reported.
+  var hasRunBefore = false
   /// Fingerprint of everything that requires a new run when it changes.
   public var fingerprint: Fingerprint
   /// Fingerprint of what can change while the automaton runs, such as inputs, connections and whether it is stopped.

@@ -265,6 +265,42 @@ def a_damaged_first_snapshot_is_no_fresh_start(node):
     until(lambda: "level: 7" in node.result("aether automaton state a").stdout)
 
 
+@scenario
+def a_start_without_a_first_snapshot_is_reported(node):
+    def resumed(name):
+        until(lambda: node.result(f"aether automaton state {name}").returncode == 0)
+        conditions = node.get(f"automaton {name}")["status"]["conditions"]
+        return [(each["status"], each["reason"]) for each in conditions if each["type"] == "Resumed"]
+
+    folder = node.root + "/automata/snapshots"
+    node.start()
+    node.apply("Automaton", "saved", source=waiting("1h"))
+    until(lambda: "dataOn" in node.get("automaton saved")["status"])
+    # While a file has the place of the folder, no first snapshot is written, and so the status cannot record one.
+    os.rename(folder, folder + ".away")
+    write(folder, "")
+    node.apply("Automaton", "new", source=waiting("1h"))
+    node.sh("aether automaton set new level=7")
+    until(lambda: node.get("automaton new")["status"].get("reason") == "NotSaved")
+    same(resumed("new"), [])
+    node.kill()
+    os.remove(folder)
+    os.rename(folder + ".away", folder)
+
+    node.start()
+    until(lambda: resumed("new") == [("False", "StartedOver")])
+    same(resumed("saved"), [])
+    same(node.get("automaton new")["status"]["phase"], "Running")
+    assert "started again from its initial state" in node.sh("aether describe automaton new")
+
+    until(lambda: "dataOn" in node.get("automaton new")["status"])
+    node.kill()
+    node.start()
+    same(resumed("new"), [("False", "StartedOver")])
+    node.apply("Automaton", "new", source=waiting("2h"))
+    until(lambda: resumed("new") == [])
+
+
 def crc32c(data):
     checksum = 0xFFFFFFFF
     for byte in data:
