@@ -277,6 +277,9 @@ extension APIError {
     // After a restart of the daemon, an app keeps its stored phase until the controller reaches it.
     if app.phase == "Running" || app.commonStatus.reason == "Installing" {
       self.init(.unavailable, "app \(app.metadata.name) is being installed or started again; try again")
+    } else if app.phase == "Failed" {
+      let cause = app.commonStatus.message ?? ""
+      self.init(.failedPrecondition, "app \(app.metadata.name) cannot run: \(cause)")
     } else {
       self.init(.failedPrecondition, "app \(app.metadata.name) is not installed yet")
     }

@@ -288,6 +288,9 @@ extension APIError {
     switch error {
     case .noSuchAutomaton where wasLoaded || isStarting:
       self.init(.unavailable, "automaton \(automaton.metadata.name) is being started or resumed; try again")
+    case .noSuchAutomaton where automaton.phase == "Failed":
+      let cause = automaton.commonStatus.message ?? ""
+      self.init(.failedPrecondition, "automaton \(automaton.metadata.name) cannot run: \(cause)")
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")
     case .unknown, .value: self.init(.invalid, error.description)

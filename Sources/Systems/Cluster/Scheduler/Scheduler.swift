@@ -190,6 +190,7 @@ public actor Scheduler {
     let (reason, message, isWarning): (String, String, Bool)
     switch (step.action, first.node) {
     case (.place(let node), let old?):
+      await warnOfDataLeftBehind(by: step, placedOn: node)
       (reason, message, isWarning) = ("Moved", "recreated on \(node), was on \(old)", false)
     case (.move(let node), let old?):
       (reason, message, isWarning) = (
@@ -204,6 +205,17 @@ public actor Scheduler {
     await controller.keep(
       EventRecord(
         at: .now(), key: first.key, workload: first.uid, isWarning: isWarning, reason: reason, message: message))
+  }
+
+  /// Records a warning for each workload of a step whose data stays on the lost node that it leaves.
+  private func warnOfDataLeftBehind(by step: SchedulerCore.Step, placedOn node: String) async {
+    for workload in step.workloads where workload.needs.keepsData {
+      guard let old = workload.node else { continue }
+      await controller.keep(
+        EventRecord(
+          at: .now(), key: workload.key, workload: workload.uid, isWarning: true, reason: "DataLeftBehind",
+          message: "it starts on \(node) without the data that it had on \(old)"))
+    }
   }
 
   private func nextMoves() -> (node: String, steps: [SchedulerCore.Step])? {
