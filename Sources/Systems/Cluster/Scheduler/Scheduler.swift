@@ -187,10 +187,10 @@ public actor Scheduler {
 
   private func record(_ step: SchedulerCore.Step) async {
     guard let first = step.workloads.first else { return }
+    if case .place(let node) = step.action { await warnOfDataLeftBehind(by: step, placedOn: node) }
     let (reason, message, isWarning): (String, String, Bool)
     switch (step.action, first.node) {
     case (.place(let node), let old?):
-      await warnOfDataLeftBehind(by: step, placedOn: node)
       (reason, message, isWarning) = ("Moved", "recreated on \(node), was on \(old)", false)
     case (.move(let node), let old?):
       (reason, message, isWarning) = (
