@@ -77,7 +77,7 @@ public enum Output {
       // Without wanted events, poll(2) returns only for errors: the other end of a pipe or socket is closed.
       var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
       while poll(&output, 1, -1) < 0, errno == EINTR {}
-      if output.revents & Int16(POLLERR) != 0 { exit(OutputFailure.readerGoneStatus) }
+      if output.revents & Int16(POLLERR) != 0 { exitProcess(OutputFailure.readerGoneStatus) }
     }
   }
 

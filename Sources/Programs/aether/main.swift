@@ -5,6 +5,7 @@ import Glibc
 import HTTPClient
 import JSON
 import Model
+import System
 import Version
 
 /// Runs a command line; never throws.
@@ -43,21 +44,21 @@ for (index, word) in words.enumerated() where word.unicodeScalars.contains("\u{F
   // Swift has replaced bytes that are not UTF-8; the daemon would get another name than the one meant.
   guard let bytes = CommandLine.unsafeArgv[index + 1], String(validatingCString: bytes) == nil else { continue }
   Output.error("argument \(index + 1) is not valid UTF-8: \(word)")
-  exit(2)
+  exitProcess(2)
 }
 // For scripts that begin with `#!/usr/bin/env auraescript`.
 if CommandLine.arguments.first?.split(separator: "/").last == "auraescript" {
-  exit(await run(["aurae", "script"] + words))
+  exitProcess(await run(["aurae", "script"] + words))
 }
 switch words.first {
-case "__complete": exit(await CompletionCommands.answer(Array(words.dropFirst())))
+case "__complete": exitProcess(await CompletionCommands.answer(Array(words.dropFirst())))
 // Used when packages are built: prints the manual page.
 case "__manual":
   print(Program.root.manualPage(section: 1, version: Version.current), terminator: "")
-  exit(0)
+  exitProcess(0)
 case "--version":
   print("aether \(Version.current)")
-  exit(0)
-case "help": exit(await run(words.dropFirst() + ["--help"]))
-default: exit(await run(words))
+  exitProcess(0)
+case "help": exitProcess(await run(words.dropFirst() + ["--help"]))
+default: exitProcess(await run(words))
 }

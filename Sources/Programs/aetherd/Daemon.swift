@@ -118,7 +118,7 @@ enum Daemon {
         // Like a failure at the start: nothing would be reconciled.
         LogSystem.shared.flush()
         report((error as? StoreError)?.apiError.message ?? "\(error)")
-        exit(1)
+        exitProcess(1)
       }
     }
 

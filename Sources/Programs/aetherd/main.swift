@@ -206,15 +206,15 @@ clinux_limit_heaps()
 let words = Array(CommandLine.arguments.dropFirst())
 if words.first == "__complete" {
   for word in await Program.root.completions(for: Array(words.dropFirst()), dynamic: { _, _ in [] }) { printOut(word) }
-  exit(0)
+  exitProcess(0)
 }
 // Used when packages are built: prints the manual page.
 if words.first == "__manual" {
   print(Program.root.manualPage(section: 8, version: Version.current), terminator: "")
-  exit(0)
+  exitProcess(0)
 }
 if AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: false) {
-  exit(await Program.run([AuraedOptions.name] + words))
+  exitProcess(await Program.run([AuraedOptions.name] + words))
 }
 if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
   AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: true)
@@ -222,10 +222,10 @@ if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
   // A restart in place keeps the arguments but not the name, so they must say what the name says.
   let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", ["aetherd", AuraedOptions.name] + words)
   report("\(failure)")
-  exit(1)
+  exitProcess(1)
 }
 switch words.first {
-case "--version", "-V": exit(await Program.run(["version"]))
-case "help": exit(await Program.run(words.dropFirst() + ["--help"]))
-default: exit(await Program.run(words))
+case "--version", "-V": exitProcess(await Program.run(["version"]))
+case "help": exitProcess(await Program.run(words.dropFirst() + ["--help"]))
+default: exitProcess(await Program.run(words))
 }

@@ -5,12 +5,13 @@ import Glibc
 import JSON
 import Model
 import Store
+import System
 
 func say(_ line: String) {
   var text = line + "\n"
   // One write call per line, so that lines of several tasks are not mixed and nothing is buffered.
   text.withUTF8 { bytes in
-    guard write(STDOUT_FILENO, bytes.baseAddress, bytes.count) == bytes.count else { exit(1) }
+    guard write(STDOUT_FILENO, bytes.baseAddress, bytes.count) == bytes.count else { exitProcess(1) }
   }
 }
 
@@ -65,7 +66,7 @@ struct Generator: RandomNumberGenerator {
       case .notFound, .alreadyExists, .deleting: continue
       default:
         say("failed \(error)")
-        exit(1)
+        exitProcess(1)
       }
     }
   }
@@ -74,7 +75,7 @@ struct Generator: RandomNumberGenerator {
 let arguments = CommandLine.arguments
 guard arguments.count >= 3 else {
   print("usage: aether-store-torture write DIR SEED | hold DIR")
-  exit(2)
+  exitProcess(2)
 }
 do {
   var options = StoreOptions()
@@ -92,5 +93,5 @@ do {
   }
 } catch {
   say("failed \(error)")
-  exit(1)
+  exitProcess(1)
 }

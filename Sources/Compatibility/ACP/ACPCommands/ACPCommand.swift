@@ -5,6 +5,7 @@ import Glibc
 import JSON
 import JSONRPC
 import Synchronization
+import System
 
 /// `aether agent acp`
 public enum ACPCommand {
@@ -37,7 +38,9 @@ public enum ACPCommand {
 
   /// An editor that has stopped reading is gone; its turns go on in the agent.
   static func send(_ message: RPCMessage) {
-    do { try output.withLock { _ in try Output.write(message.line) } } catch { exit(OutputFailure.readerGoneStatus) }
+    do { try output.withLock { _ in try Output.write(message.line) } } catch {
+      exitProcess(OutputFailure.readerGoneStatus)
+    }
   }
 
   private static func message(_ line: [UInt8]) throws(RPCError) -> RPCMessage {

@@ -4,6 +4,7 @@ import Glibc
 import JSON
 import Model
 import Net
+import System
 
 /// The section `aurae` of the configuration.
 public struct AuraeSettings: ServiceSettings {
@@ -63,7 +64,7 @@ public struct AuraeSettings: ServiceSettings {
     where access(path, R_OK) != 0 {
       let reason = String(cString: strerror(errno))
       say("--\(flag): \(path): \(reason); name a PEM file, or use `aetherd run`, which has its own CA")
-      exit(1)
+      exitProcess(1)
     }
   }
 

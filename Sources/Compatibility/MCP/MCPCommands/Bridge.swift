@@ -91,7 +91,7 @@ actor Bridge {
   private static func write(_ message: JSON) async {
     await Thread.run(name: "mcp-output") {
       output.withLock { _ in
-        do { try Output.write(message.bytes() + [10]) } catch { exit(OutputFailure.readerGoneStatus) }
+        do { try Output.write(message.bytes() + [10]) } catch { exitProcess(OutputFailure.readerGoneStatus) }
       }
     }
   }
@@ -101,6 +101,6 @@ actor Bridge {
   private static func exitWithClient() {
     var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
     while poll(&output, 1, -1) < 0, errno == EINTR {}
-    if output.revents & Int16(POLLERR | POLLHUP) != 0 { exit(OutputFailure.readerGoneStatus) }
+    if output.revents & Int16(POLLERR | POLLHUP) != 0 { exitProcess(OutputFailure.readerGoneStatus) }
   }
 }

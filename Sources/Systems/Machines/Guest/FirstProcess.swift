@@ -34,7 +34,7 @@ enum FirstProcess {
     }
     try Thread.start(name: "orphans", takesSignals: false) { reapOrphans() }
     try Thread.start(name: "console") { serveConsole() }
-    atexit { FirstProcess.powerOff() }
+    at_quick_exit { FirstProcess.powerOff() }
     await GuestDaemon.untilWanted()
   }
 

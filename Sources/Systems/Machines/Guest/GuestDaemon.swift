@@ -1,5 +1,6 @@
 import Async
 import Glibc
+import System
 
 /// The rest of aetherd in a guest: store, keys, API. It starts when it is first wanted, which spares most machines
 /// its seconds of emulated time, its memory, and keys that their clones would share.
@@ -24,7 +25,7 @@ enum GuestDaemon {
 
   /// Ends the process, after the daemon's own work.
   static func end() async throws {
-    guard hasStarted else { exit(0) }
+    guard hasStarted else { exitProcess(0) }
     try await start()
     kill(getpid(), SIGTERM)
   }

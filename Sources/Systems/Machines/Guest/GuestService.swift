@@ -6,6 +6,7 @@ import Model
 import Net
 import NodeAPI
 import Synchronization
+import System
 
 /// aetherd as PID 1 of a machine. Without `--guest` it does nothing.
 public struct GuestService: Service {
@@ -29,11 +30,11 @@ public struct GuestService: Service {
       guard isGuest else { return }
       guard getpid() == 1 else {
         say("--guest is only for PID 1 of a machine")
-        exit(2)
+        exitProcess(2)
       }
       do { try await FirstProcess.begin(folders) } catch {
         say("the guest cannot start: \(error)")
-        exit(1)
+        exitProcess(1)
       }
     }
   }
