@@ -50,13 +50,8 @@ public struct SocketClient: Sendable {
         to: endpoint, host: host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)", target: pathPrefix + path,
         headers: headers, on: loop, options: options, configuration: configuration)
     } catch let error as WebSocketError {
-      if case .refused = error {
-        // The same request without an upgrade returns the reason in its error response.
-        do { _ = try await client.call("GET", path) } catch let reason as APIError {
-          // If the reason has passed meanwhile, the daemon only complains that this request is no upgrade.
-          guard reason.message.contains("a WebSocket upgrade is required") else { throw reason }
-          throw APIError(.unavailable, "\(client.context.printableServer): \(error); try again")
-        }
+      if case .refused(_, let body) = error, let json = try? JSON.parse(body), let reason = APIError(envelope: json) {
+        throw reason
       }
       throw APIError(.unavailable, "\(client.context.printableServer): \(error)")
     } catch let error as NetError {

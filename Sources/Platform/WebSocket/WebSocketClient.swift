@@ -23,6 +23,8 @@ extension WebSocket {
 
 /// Sends the upgrade request and validates the response (RFC 6455 section 4.1).
 private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @unchecked Sendable {
+  private static let bodyBytesMax = 64 << 10
+
   // Sendable: constants are set once; everything else is used on the connection's loop only.
   private let host: String
   private let target: String
@@ -32,6 +34,9 @@ private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @un
   private let key = WebSocketHandshake.newKey()
   private var parser: HTTP1Parser?
   private var response: HTTPResponseHead?
+  /// Whether the response is a refusal with a body whose end can be recognized.
+  private var awaitsBody = false
+  private var body: [UInt8] = []
   private var timer: TimerToken?
   private var outcome: Result<WebSocket, any Error>?
   private var continuation: CheckedContinuation<WebSocket, any Error>?
@@ -72,7 +77,7 @@ private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @un
     timer = connection.loop.schedule(after: timeout) { [weak self, weak connection] in
       guard let self, let connection else { return }
       timer = nil
-      finish(.failure(NetError.connectTimeout), connection)
+      finish(.failure(refusal ?? NetError.connectTimeout), connection)
     }
     var fields = headers
     fields.set("upgrade", "websocket")
@@ -95,6 +100,7 @@ private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @un
     self.parser = parser
     switch parser.execute(bytes) {
     case .needsMore where response == nil: break
+    case .needsMore where awaitsBody && body.count < Self.bodyBytesMax: break
     case .upgrade(let consumed):
       do throws(WebSocketError) {
         try start(on: connection, rest: UnsafeRawBufferPointer(rebasing: bytes[consumed...]))
@@ -102,9 +108,13 @@ private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @un
         finish(.failure(error), connection)
       }
     case .failed(let error): finish(.failure(WebSocketError.invalidHandshake("\(error)")), connection)
-    case .needsMore, .paused:
-      finish(.failure(WebSocketError.refused(status: response?.status.code ?? 0)), connection)
+    case .needsMore, .paused: finish(.failure(refusal ?? WebSocketError.refused(status: 0)), connection)
     }
+  }
+
+  /// The error for the response that has arrived instead of an upgrade, or `nil` before there is a response.
+  private var refusal: (any Error)? {
+    response.map { WebSocketError.refused(status: $0.status.code, body: body) }
   }
 
   private func start(on connection: Connection, rest: UnsafeRawBufferPointer) throws(WebSocketError) {
@@ -132,11 +142,18 @@ private final class ClientHandshake: ConnectionHandler, HTTP1ParserDelegate, @un
   }
 
   func closed(_ reason: CloseReason, on connection: Connection) {
-    finish(.failure(NetError.closed(reason)), connection)
+    finish(.failure(refusal ?? NetError.closed(reason)), connection)
   }
 
-  func http1(_ parser: HTTP1Parser, received head: HTTPResponseHead, body: HTTP1BodyLength) { response = head }
-  func http1(_ parser: HTTP1Parser, received content: UnsafeRawBufferPointer) {}
+  func http1(_ parser: HTTP1Parser, received head: HTTPResponseHead, body: HTTP1BodyLength) {
+    response = head
+    awaitsBody = !head.status.isInformational && body != .untilClose
+  }
+
+  func http1(_ parser: HTTP1Parser, received content: UnsafeRawBufferPointer) {
+    body += content.prefix(Self.bodyBytesMax - body.count)
+  }
+
   /// The parser itself stops after a 101 response; any other response ends the handshake.
   func http1Ended(_ parser: HTTP1Parser, trailers: HTTPHeaders) -> Bool { response?.status == .switchingProtocols }
 }

@@ -63,8 +63,9 @@ public struct WebSocketConfiguration: Sendable {
 /// Errors of a WebSocket.
 public enum WebSocketError: Error, Sendable, Equatable {
   case closed(WebSocketCloseCode, reason: String)
-  /// The server responded to the handshake with something other than an upgrade.
-  case refused(status: Int)
+  /// The server responded to the handshake with something other than an upgrade. `body` is as much of that response as
+  /// arrived, which may give the reason.
+  case refused(status: Int, body: [UInt8] = [])
   case invalidHandshake(String)
 }
 
@@ -74,7 +75,7 @@ extension WebSocketError: CustomStringConvertible {
     case .closed(.abnormal, reason: ""): "the WebSocket ended unexpectedly"
     case .closed(let code, reason: ""): "the WebSocket was closed with code \(code.rawValue)"
     case .closed(let code, let reason): "the WebSocket was closed with code \(code.rawValue): \(reason)"
-    case .refused(let status): "the WebSocket was refused with HTTP status \(status)"
+    case .refused(let status, _): "the WebSocket was refused with HTTP status \(status)"
     case .invalidHandshake(let problem): "the WebSocket handshake failed: \(problem)"
     }
   }

@@ -67,6 +67,7 @@ def no_accident_erases_data_or_replaces_it(node):
     for name in ["volume/data", "machine/dev", "app/ledger", "automaton/thermostat"]:
         until(lambda name=name: node.get(name)["status"].get("reason") == "DataMissing")
     node.refuses("aether automaton state thermostat", "is missing")
+    node.refuses("aether automaton events thermostat", "is missing")
     node.refuses("aether app stats ledger", "is missing")
     node.refuses("aether swarm status board", "is missing")
     node.refuses(READERS["volume/data"], "missing")

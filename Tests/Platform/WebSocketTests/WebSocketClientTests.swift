@@ -109,6 +109,17 @@ import WebSocket
     let group = try EventLoopGroup(count: 1)
     for (answer, expected) in [
       ("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n", WebSocketError.refused(status: 403)),
+      ("HTTP/1.1 409 Conflict\r\nContent-Length: 4\r\n\r\nbusy", .refused(status: 409, body: Array("busy".utf8))),
+      (
+        "HTTP/1.1 409 Conflict\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nbu\r\n2\r\nsy\r\n0\r\n\r\n",
+        .refused(status: 409, body: Array("busy".utf8))
+      ),
+      // These two never end, and the client must not wait for them.
+      ("HTTP/1.1 200 OK\r\n\r\n", .refused(status: 200)),
+      (
+        "HTTP/1.1 200 OK\r\nContent-Length: 1000000\r\n\r\n" + String(repeating: "x", count: 70_000),
+        .refused(status: 200, body: Array(repeating: UInt8(ascii: "x"), count: 64 << 10))
+      ),
       (
         "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: x\r\n\r\n",
         .invalidHandshake("wrong sec-websocket-accept")

@@ -26,7 +26,7 @@ final class Link: @unchecked Sendable {
     Task(executorPreference: loop) { [self] in
       do {
         try await connect(to: server, by: ways)
-      } catch WebSocketError.refused(status: 401) {
+      } catch WebSocketError.refused(status: 401, _) {
         post(.closed(reason: Self.reasonForStatus401(from: server, certificate: ways.certificate)))
       } catch {
         post(.closed(reason: "\(error)"))

@@ -104,9 +104,11 @@ struct Transport: Sendable {
     var hasRenewed = false
     while true {
       let identity = try await credentials.current()
-      do { return try await connect(target(path, query), protocols, identity) } catch WebSocketError.refused(let code) {
+      do { return try await connect(target(path, query), protocols, identity) } catch WebSocketError.refused(
+        let code, _)
+      {
         if code == 401, !exchange(&hasRenewed, with: true), try await credentials.renew(identity) { continue }
-        // A refused handshake has no text. The same request without the upgrade starts nothing, and has one.
+        // The same request without the upgrade starts nothing, and fails with the server's full explanation.
         do { _ = try await send("GET", path, query, within: timeout) } catch {
           if error.code == code { throw error }
         }
