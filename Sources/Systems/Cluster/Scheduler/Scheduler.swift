@@ -214,7 +214,7 @@ public actor Scheduler {
       await controller.keep(
         EventRecord(
           at: .now(), key: workload.key, workload: workload.uid, isWarning: true, reason: "DataLeftBehind",
-          message: "it starts on \(node) without the data that it had on \(old)"))
+          message: "it starts on \(node) without any data that it had on \(old)"))
     }
   }
 

@@ -93,7 +93,7 @@ def deleted_meanwhile(cluster, worker, leave, come_back):
     listing = "aether get volumes,cells,automata,apps -o name"
     until(lambda: leader.sh(listing) == "volume moved")
     arrived(cluster, "volume moved", "c1", "Ready")
-    until(lambda: "it starts on c1 without the data that it had on w1" in leader.sh("aether describe volume moved"))
+    until(lambda: "it starts on c1 without any data that it had on w1" in leader.sh("aether describe volume moved"))
     declare(leader, [soon_lost("Volume", "again")])
     come_back()
 
