@@ -34,10 +34,10 @@ public struct StoreBackup: Sendable, Equatable {
 
   /// Reads the file list of a backup.
   ///
-  /// - Throws: `foreignDirectory` when it is missing, `corrupted` when it is damaged.
+  /// - Throws: `noBackup` when it is missing, `corrupted` when it is damaged.
   public init(directory: String) throws(StoreError) {
     let path = "\(directory)/\(StoreBackup.manifestName)"
-    guard Directory.exists(path) else { throw .foreignDirectory(directory) }
+    guard Directory.exists(path) else { throw .noBackup(directory) }
     var bytes: [UInt8] = []
     try Directory.read(path) { (piece) throws(StoreError) in bytes += piece }
     guard let json = try? JSON.parse(bytes), let format = json["format"]?.integerValue,
@@ -112,7 +112,7 @@ extension ResourceStore {
   ///
   /// Every file is compared with the backup's list, and the indexes of the result with a full scan, before the store is
   /// renamed to `target`.
-  /// - Throws: `foreignDirectory`, `corrupted` (names the damaged file), `unavailable`, `storageFull`.
+  /// - Throws: `noBackup`, `corrupted` (names the damaged file), `unavailable`, `storageFull`.
   @discardableResult
   public static func restore(from directory: String, to target: String) throws(StoreError) -> StoreVerification {
     let backup = try StoreBackup(directory: directory)

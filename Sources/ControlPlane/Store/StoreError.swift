@@ -35,6 +35,8 @@ public enum StoreError: Error, Sendable, Equatable {
   case newerSchema(found: UInt32, supported: UInt32)
   /// The directory holds something that is not a store.
   case foreignDirectory(String)
+  /// The directory does not exist, or holds no backup of a store.
+  case noBackup(String)
   /// The store that declarations are sent to has refused one.
   case refused(APIError)
   /// The store was closed.
@@ -96,6 +98,10 @@ extension StoreError: CustomStringConvertible {
         "the store has schema version \(found), this release supports up to \(supported); use the one that wrote it")
     case .foreignDirectory(let path):
       APIError(.failedPrecondition, "\(path) holds files that are not an Aether store; choose an empty directory")
+    case .noBackup(let path):
+      APIError(
+        .failedPrecondition,
+        "there is no backup at \(path); accepted: a directory written by `aetherd backup`, or a Backup's repository")
     case .refused(let error): error
     case .closed: APIError(.unavailable, "the store is closed")
     case .unavailable(let message): APIError(.unavailable, "the store failed: \(message)")

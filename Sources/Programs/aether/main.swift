@@ -10,7 +10,7 @@ import Version
 
 /// Runs a command line; never throws.
 func run(_ words: [String]) async -> Int32 {
-  do {
+  await reportingErrors {
     switch try Program.root(for: words.first).parse(words) {
     case .help(let text):
       try Output.write(text)
@@ -18,6 +18,21 @@ func run(_ words: [String]) async -> Int32 {
     case .run(let command, let arguments):
       return try await command.run?(arguments) ?? 2
     }
+  }
+}
+
+/// Prints text, and returns the exit status.
+func show(_ text: String) async -> Int32 {
+  await reportingErrors {
+    try Output.write(text)
+    return 0
+  }
+}
+
+/// Returns the exit status of `body`, or prints its error and returns the status for that.
+func reportingErrors(_ body: () async throws -> Int32) async -> Int32 {
+  do {
+    return try await body()
   } catch let error as UsageError {
     Output.error(error.description)
     return 2
@@ -53,12 +68,8 @@ if CommandLine.arguments.first?.split(separator: "/").last == "auraescript" {
 switch words.first {
 case "__complete": exitProcess(await CompletionCommands.answer(Array(words.dropFirst())))
 // Used when packages are built: prints the manual page.
-case "__manual":
-  print(Program.root.manualPage(section: 1, version: Version.current), terminator: "")
-  exitProcess(0)
-case "--version":
-  print("aether \(Version.current)")
-  exitProcess(0)
+case "__manual": exitProcess(await show(Program.root.manualPage(section: 1, version: Version.current)))
+case "--version": exitProcess(await show("aether \(Version.current)\n"))
 case "help": exitProcess(await run(words.dropFirst() + ["--help"]))
 default: exitProcess(await run(words))
 }

@@ -86,7 +86,12 @@ enum Daemon {
     try await configuration.refuseNewStore(beside: records)
     let etcd = try await startEtcd(configuration)
     guard let store = try await openStore(configuration, options, signals, logger) else { return }
-    defer { store.close() }
+    var hasStarted = false
+    defer {
+      // After a failed start the services still run, and their complaints about the closed store would hide the cause.
+      if !hasStarted { endLogging() }
+      store.close()
+    }
     if let log = store.repairedLog {
       logger.warning(
         "removed an incomplete write after a power failure; it had not been acknowledged",
@@ -136,6 +141,7 @@ enum Daemon {
       address, group: group, tls: try access.tls.context(access.tls.gateway),
       configuration: gateway.serverConfiguration(), router: gateway.router())
     let control = try ControlSocket.bind(in: configuration.paths.runtime, group: group, gateway: gateway)
+    hasStarted = true
     gateway.setReady(true)
     logger.info("gateway listens", ["address": .string("https://\(server.address)")])
     for service in context.services { service.ready() }
@@ -233,6 +239,12 @@ enum Daemon {
   private static func configureLogging(_ log: Configuration.Log) throws {
     let (levels, format) = try log.parsed()
     LogSystem.shared.configure(levels: levels, format: format, output: .standardError)
+  }
+
+  /// Writes what has been logged so far, and discards all later records.
+  private static func endLogging() {
+    LogSystem.shared.flush()
+    LogSystem.shared.configure(levels: LogSystem.shared.levels, format: .json, output: .handler { _ in })
   }
 
   static func makeDirectory(_ path: String, mode: mode_t) throws {

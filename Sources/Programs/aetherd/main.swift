@@ -20,11 +20,6 @@ func report(_ text: String) {
   _ = line.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
 }
 
-func printOut(_ text: String) {
-  let line = Array("\(text)\n".utf8)
-  _ = line.withUnsafeBytes { write(STDOUT_FILENO, $0.baseAddress, $0.count) }
-}
-
 /// The commands of the program.
 enum Program {
   static let root = Command(
@@ -206,15 +201,15 @@ clinux_limit_heaps()
 let words = Array(CommandLine.arguments.dropFirst())
 if words.first == "__complete" {
   for word in await Program.root.completions(for: Array(words.dropFirst()), dynamic: { _, _ in [] }) { printOut(word) }
-  exitProcess(0)
+  exitAfterOutput(0)
 }
 // Used when packages are built: prints the manual page.
 if words.first == "__manual" {
-  print(Program.root.manualPage(section: 8, version: Version.current), terminator: "")
-  exitProcess(0)
+  writeOut(Program.root.manualPage(section: 8, version: Version.current))
+  exitAfterOutput(0)
 }
 if AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: false) {
-  exitProcess(await Program.run([AuraedOptions.name] + words))
+  exitAfterOutput(await Program.run([AuraedOptions.name] + words))
 }
 if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
   AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: true)
@@ -225,7 +220,7 @@ if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
   exitProcess(1)
 }
 switch words.first {
-case "--version", "-V": exitProcess(await Program.run(["version"]))
-case "help": exitProcess(await Program.run(words.dropFirst() + ["--help"]))
-default: exitProcess(await Program.run(words))
+case "--version", "-V": exitAfterOutput(await Program.run(["version"]))
+case "help": exitAfterOutput(await Program.run(words.dropFirst() + ["--help"]))
+default: exitAfterOutput(await Program.run(words))
 }

@@ -273,7 +273,7 @@ private final class Child {
     try await store.create(resource("a"))
     let target = "\(scratch.path)/backup"
     let backup = try await store.backup(to: target)
-    #expect(throws: StoreError.foreignDirectory(scratch.path)) {
+    #expect(throws: StoreError.noBackup(scratch.path)) {
       try ResourceStore.restore(from: scratch.path, to: "\(scratch.path)/x")
     }
     let victim = try #require(backup.files.first { $0.name.hasSuffix(".sst") })

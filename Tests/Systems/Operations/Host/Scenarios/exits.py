@@ -43,12 +43,26 @@ def failed_starts_leave_the_state_and_the_workloads_intact(node):
     node.kill()
 
     for _ in range(5):
-        node.sh(FAILING_START, status=1)
+        result = node.result(FAILING_START)
+        assert result.returncode == 1 and "the store is closed" not in result.stderr, result
 
     node.start()
     node.sh("aether wait process shop/main --for phase=Running")
     same(node.sh(find_workload), pid)
     assert "ERROR" not in read(f"{node.folder}/log")
+
+
+@scenario
+def output_that_cannot_be_written_fails_the_command(node):
+    for program in ["aether", "aetherd"]:
+        for arguments in ["--version", "--help", "completion bash", "__manual"]:
+            assert node.sh(f"{program} {arguments}")
+            node.refuses(f"{program} {arguments} >/dev/full", "cannot write the output")
+
+
+@scenario
+def a_restore_from_a_missing_directory_says_so(node):
+    node.refuses(f"aetherd restore --root {node.root} missing", "there is no backup at missing")
 
 
 main()
